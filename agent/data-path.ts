@@ -43,7 +43,7 @@ export class DataPathFinder {
   /** Checks again. Returns whether this node has its intended address. */
   async look(): Promise<boolean> {
     const { look, log } = this.#options;
-    let err = 'no way leads to a manager';
+    let err = 'no route to any manager';
     try {
       const found = await look();
       if (found.local !== '' || this.#known.local === '') this.#known = found;

@@ -255,7 +255,11 @@ const stackEnv: Noun = {
     verb('import', 'Store the variables of an env file', () => import('./commands/stack/env/import.js')),
     verb('ls', 'List the stored variables, and who uses them', () => import('./commands/stack/env/ls.js'), 'list'),
     verb('rm', 'Remove stored variables', () => import('./commands/stack/env/rm.js'), 'remove', 'unset'),
-    verb('set', 'Set or generate variables, and restart their users', () => import('./commands/stack/env/set.js')),
+    verb(
+      'set',
+      'Set or generate variables, and restart the services using them',
+      () => import('./commands/stack/env/set.js'),
+    ),
   ],
 };
 
@@ -322,9 +326,9 @@ const apiVerbs: readonly Verb[] = [
 const ui: Noun = {
   ...verb('ui', 'Serve the web UI (dashboard)', () => import('./commands/ui/serve.js')),
   verbs: [
-    verb('token', "Create a link that signs somebody in to the team's page", () => import('./commands/ui/token.js')),
-    verb('ls', "List the sign-ins to the team's page", () => import('./commands/ui/ls.js'), 'list'),
-    verb('revoke', "End sign-ins to the team's page", () => import('./commands/ui/revoke.js')),
+    verb('token', 'Create a link that signs somebody in to the shared web UI', () => import('./commands/ui/token.js')),
+    verb('ls', 'List the sign-ins to the shared web UI', () => import('./commands/ui/ls.js'), 'list'),
+    verb('revoke', 'End sign-ins to the shared web UI', () => import('./commands/ui/revoke.js')),
   ],
 };
 

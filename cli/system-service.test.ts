@@ -153,7 +153,7 @@ test('service: restart starts the installed version, with the flags of the old o
   await writeFile(path, '[Service]\nExecStart=/opt/mine\n');
   assert.match(
     (await fake.swarm(['restart-daemon'], on)).err,
-    /has set up no service .* restart your own service, or start swarmd/,
+    /did not install a service .* restart your own service, or start swarmd/,
   );
 });
 

@@ -53,7 +53,7 @@ const API_HELP =
   'also serve the Docker API at this address, such as 0.0.0.0:2376, with certificates from "swarm api cert"';
 
 const API_NAME_HELP =
-  "names and addresses that clients of --api use for this host, separated by commas. The host's own need no mention";
+  "names and addresses that clients of --api use for this host, separated by commas. The host's own are always included";
 
 const METRICS_HELP = 'serve metrics for Prometheus at this address, such as 10.0.0.1:9323, without authentication';
 

@@ -109,7 +109,7 @@ export class InboundStreams {
   #endOf(from: string, isOver: (life: string) => boolean): void {
     for (const [call, sender] of [...this.#senders]) {
       if (sender.from !== from || !isOver(sender.life)) continue;
-      this.#closers.get(call)?.(swarmError('CANCELLED', { why: 'it is of an earlier life of this member' }));
+      this.#closers.get(call)?.(swarmError('CANCELLED', { why: 'it belongs to an earlier process of this member' }));
     }
   }
   /** Throws RAFT_FORGED, RAFT_MISDIRECTED, RAFT_OTHER_GROUP. */

@@ -32,21 +32,27 @@ test('message check: valid messages are accepted', () => {
 test('message check: invalid messages are refused with the reason', () => {
   const bad: [RegExp, Message][] = [
     [/heartbeat: 18446744073709552000 is no term/, { ...base, term: 2 ** 64, kind: 'heartbeat', commit: 0 }],
-    [/is no term/, { ...base, term: 2 ** 48, kind: 'timeout-now' }],
-    [/is no term/, { ...base, kind: 'append-reply', index: NaN }],
-    [/no number of a read/, { ...base, kind: 'read', number: 2 ** 53 }],
-    [/no number of a read/, { ...base, kind: 'read-reply', number: 0.5, index: 7 }],
+    [/is not a valid term/, { ...base, term: 2 ** 48, kind: 'timeout-now' }],
+    [/is not a valid term/, { ...base, kind: 'append-reply', index: NaN }],
+    [/not a valid read number/, { ...base, kind: 'read', number: 2 ** 53 }],
+    [/not a valid read number/, { ...base, kind: 'read-reply', number: 0.5, index: 7 }],
     [/a later term/, { ...base, kind: 'vote', pre: false, lastIndex: 7, lastTerm: 6 }],
     [/append: the log is of a later term/, append(6)],
     [/append: the log is of a later term/, append(5, { term: 6, kind: 'noop', data })],
-    [/the terms fall at entry 9/, append(4, { term: 5, kind: 'noop', data }, { term: 4, kind: 'noop', data })],
+    [/the term decreases at entry 9/, append(4, { term: 5, kind: 'noop', data }, { term: 4, kind: 'noop', data })],
     [/entry 8 is of a kind/, append(4, { term: 5, kind: 77 as never, data })],
-    [/entry 8 names no group/, append(4, { term: 5, kind: 'members', data: Buffer.from('{nonsense') })],
-    [/entry 8 names no group/, append(4, { term: 5, kind: 'members', data: Buffer.from('{"members":[]}') })],
-    [/entry 8 names no group/, append(4, { term: 5, kind: 'members', data: Buffer.from('{"members":[1]}') })],
+    [/entry 8 has no valid membership/, append(4, { term: 5, kind: 'members', data: Buffer.from('{nonsense') })],
+    [/entry 8 has no valid membership/, append(4, { term: 5, kind: 'members', data: Buffer.from('{"members":[]}') })],
+    [/entry 8 has no valid membership/, append(4, { term: 5, kind: 'members', data: Buffer.from('{"members":[1]}') })],
     [/1 bytes at 5 of 5/, { ...base, kind: 'snapshot', snapshot, offset: 5, data, total: 5 }],
-    [/no place/, { ...base, kind: 'snapshot', snapshot: { ...snapshot, term: 6 }, offset: 0, data, total: 5 }],
-    [/no group/, { ...base, kind: 'snapshot', snapshot: { ...snapshot, members: [] }, offset: 0, data, total: 5 }],
+    [
+      /invalid index or term/,
+      { ...base, kind: 'snapshot', snapshot: { ...snapshot, term: 6 }, offset: 0, data, total: 5 },
+    ],
+    [
+      /no valid membership/,
+      { ...base, kind: 'snapshot', snapshot: { ...snapshot, members: [] }, offset: 0, data, total: 5 },
+    ],
   ];
   for (const [flaw, message] of bad) assert.match(flawOf(message) ?? '', flaw);
 });

@@ -11,7 +11,7 @@ const KINDS: readonly string[] = ['command', 'noop', 'members'] satisfies Entry[
 /** Returns the error in the message, or undefined. */
 export function flawOf(message: Message): string | undefined {
   const wild = numbersOf(message).find((number) => !isCount(number));
-  if (wild !== undefined) return `${message.kind}: ${wild} is no term, index or number`;
+  if (wild !== undefined) return `${message.kind}: ${wild} is not a valid term, index or number`;
   if (message.kind === 'read' || message.kind === 'read-reply') return flawOfRead(message);
   if (message.kind === 'append') return flawOfAppend(message);
   if (message.kind === 'snapshot') return flawOfSnapshot(message);
@@ -62,7 +62,7 @@ function numbersOfAnswer({ number, answer }: { number: number; answer: unknown }
  * sender interprets it.
  */
 function flawOfRead({ kind, number }: Read | ReadReply): string | undefined {
-  return Number.isSafeInteger(number) && number >= 0 ? undefined : `${kind}: ${number} is no number of a read`;
+  return Number.isSafeInteger(number) && number >= 0 ? undefined : `${kind}: ${number} is not a valid read number`;
 }
 
 /** Terms never decrease along a log, and none is greater than the leader's own (5.3, Log Matching). */
@@ -70,17 +70,17 @@ function flawOfAppend({ term, prevTerm, entries }: Append): string | undefined {
   let before = prevTerm;
   for (const entry of entries) {
     if (!KINDS.includes(entry.kind)) return `append: entry ${entry.index} is of a kind that is not known here`;
-    if (!isCount(entry.term) || entry.term < before) return `append: the terms fall at entry ${entry.index}`;
-    if (entry.kind === 'members' && !isGroup(entry.data)) return `append: entry ${entry.index} names no group`;
+    if (!isCount(entry.term) || entry.term < before) return `append: the term decreases at entry ${entry.index}`;
+    if (entry.kind === 'members' && !isGroup(entry.data)) return `append: entry ${entry.index} has no valid membership`;
     before = entry.term;
   }
   return before > term ? 'append: the log is of a later term' : undefined;
 }
 
 function flawOfSnapshot({ term, snapshot, offset, data, total }: InstallSnapshot): string | undefined {
-  if (snapshot.index === 0 || snapshot.term > term) return 'snapshot: it is of no place in the log';
+  if (snapshot.index === 0 || snapshot.term > term) return 'snapshot: it has an invalid index or term';
   if (offset + data.length > total) return `snapshot: ${data.length} bytes at ${offset} of ${total}`;
-  return snapshot.members.length === 0 ? 'snapshot: it names no group' : undefined;
+  return snapshot.members.length === 0 ? 'snapshot: it has no valid membership' : undefined;
 }
 
 function isGroup(data: Uint8Array): boolean {

@@ -196,7 +196,7 @@ test('habits: redundant values are accepted', () => {
     const { project, warnings } = loadFiles({ 'a.yml': keys(written) });
     assert.equal(project.services['web']?.deploy?.restart_policy?.condition, meant);
     const place = 'a.yml:2:55: services.web.deploy.restart_policy.condition';
-    assert.deepEqual(warnings, [`${place}: "${written}" is taken for "${meant}"`]);
+    assert.deepEqual(warnings, [`${place}: "${written}" is treated as "${meant}"`]);
   }
 });
 
@@ -244,7 +244,7 @@ const causes: [title: string, text: string, problem: string][] = [
   [
     'a no-break space',
     'services:\n  web:\n    image:\u00a0b\n    tty: true',
-    'a.yml:3:11: a no-break space (U+00A0) stands here, which YAML takes for a letter: write a plain space',
+    'a.yml:3:11: a no-break space (U+00A0) is here, which YAML does not treat as white space: write a plain space',
   ],
   [
     'a no-break space before a key',
@@ -264,7 +264,7 @@ const causes: [title: string, text: string, problem: string][] = [
   [
     'no space behind a colon',
     'services:\n  web:\n    image:nginx\n    tty: true',
-    'a.yml:3:5: a space must stand between "image:" and its value',
+    'a.yml:3:5: a space is required between "image:" and its value',
   ],
   [
     'no space behind the only colon',

@@ -103,7 +103,7 @@ const refused: [title: string, text: string, line: string][] = [
   [
     'cpu_shares',
     service('cpu_shares: 5'),
-    'a.yml:2:18: services.web.cpu_shares cannot be used in a stack: a service is given an amount of CPU, and no share or certain processors: set "cpus"',
+    'a.yml:2:18: services.web.cpu_shares cannot be used in a stack: services support neither CPU shares nor CPU pinning: set "cpus"',
   ],
   [
     'number for text',
@@ -262,7 +262,7 @@ const refused: [title: string, text: string, line: string][] = [
   [
     'external volume',
     'services: {}\nvolumes: {v: {external: true, driver: x}}',
-    'a.yml:2:14: volumes.v: "external" and "driver" exclude each other: the volume is not ours',
+    'a.yml:2:14: volumes.v: "external" and "driver" exclude each other: the stack does not manage an external volume',
   ],
   [
     'external name twice',

@@ -44,7 +44,7 @@ test('networks: the driver "bridge" of Compose files becomes "overlay", with a w
     ['overlay'],
   );
   assert.deepEqual(loadFiles({ 'a.yml': text }).warnings, [
-    'a.yml:3:16: networks.n.driver: "bridge" is taken for "overlay": networks of a stack span its nodes',
+    'a.yml:3:16: networks.n.driver: "bridge" is treated as "overlay": networks of a stack span its nodes',
   ]);
 });
 

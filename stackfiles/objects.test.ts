@@ -143,7 +143,7 @@ const refused: [top: string, message: string | RegExp][] = [
   ],
   [
     'secrets: {s: {external: true, file: x}}',
-    'a.yml:2:14: secrets.s: "external" and "file" exclude each other: it is not ours',
+    'a.yml:2:14: secrets.s: "external" and "file" exclude each other: the stack does not create an external object',
   ],
   [
     'secrets: {s: {external: {name: a}, name: b}}',

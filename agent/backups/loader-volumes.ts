@@ -75,4 +75,4 @@ const shadowed = (volumes: LoaderVolumes, target: string): string =>
 
 const remount = ({ service, name }: LoaderVolumes, target: string): string =>
   `Run "swarm service stop ${service}", mount ${name} at ${target}, deploy, restore again, and start the service. ` +
-  'Each of its tasks has begun without data, so use --at with a time before the restart that lost it';
+  'Each of its tasks started without data, so use --at with a time before the restart that lost the data';

@@ -74,7 +74,7 @@ test('contents: all that fills a full disk is named, the largest first', async (
     'other files of the host (200 KiB)',
     'the log of task db.1 (120 KiB)',
     'kept logs (60 KiB)',
-    'the logs of containers that are no tasks (40 KiB)',
+    'the logs of standalone containers (40 KiB)',
   ]);
 });
 
@@ -99,7 +99,7 @@ test('clearing logs: those of tasks are emptied, except a small file that the en
   assert.deepEqual(readdirSync(join(root, 'containers/db1')), ['config.v2.json', 'db1-json.log']);
   assert.deepEqual(
     (await fillersAt(1000)).filter((one) => one.includes('the log')),
-    ['the logs of containers that are no tasks (40 KiB)', 'the log of task db.1 (20 KiB)'],
+    ['the logs of standalone containers (40 KiB)', 'the log of task db.1 (20 KiB)'],
   );
 });
 

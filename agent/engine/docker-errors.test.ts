@@ -17,7 +17,7 @@ test('a missing host folder: the error first says so, then names the folder, the
   const { message } = engineError(new EngineFailure(400, detail), { addr: 'a', action: 'creating container failed' });
   assert.match(
     message,
-    /^bind source path does not exist: \/var\/lib\/app data\. If another node has its data, .* Only if .*create it$/,
+    /^bind source path does not exist: \/var\/lib\/app data\. If another node has its data, .* Create the path only if .*without any files$/,
   );
 });
 

@@ -135,7 +135,7 @@ export class DockerEngine implements Engine {
   async #fetchInfo(): Promise<EngineInfo> {
     const ask = () =>
       Promise.all([this.#looking.get<InfoAnswer>('/info'), this.#looking.get<VersionAnswer>('/version')]);
-    const [info, { ApiVersion }] = await this.#call({ action: 'asking for the engine’s facts failed' }, ask);
+    const [info, { ApiVersion }] = await this.#call({ action: 'getting engine info failed' }, ask);
     return { ...readInfo(info, ApiVersion), emulated: await emulatedArchitectures() };
   }
 
@@ -217,7 +217,7 @@ export class DockerEngine implements Engine {
 
   async containerTotals(id: string): Promise<ContainerTotals> {
     const ask = () => this.#looking.get<StatsAnswer>(`/containers/${id}/stats`, ONE_SHOT);
-    return totalsOf(await this.#call({ action: 'asking what a container uses failed', container: id }, ask));
+    return totalsOf(await this.#call({ action: 'getting container stats failed', container: id }, ask));
   }
 
   async inspectContainer(id: string): Promise<Container> {

@@ -72,7 +72,7 @@ export class ProxyOnDemand implements Proxy {
     try {
       await work;
     } catch (error) {
-      this.#host.log.error({ err: messageOf(error) }, 'cannot look after the proxy');
+      this.#host.log.error({ err: messageOf(error) }, 'cannot update the proxy');
     }
   }
 }

@@ -24,7 +24,7 @@ export function askAt(path: string, clock: Clock, timeout: Millis = limits.proxy
       socket.on('close', () => {
         cancel();
         if (answer === '\n' || answer.endsWith('\n\n')) resolve(answer);
-        else reject(swarmError('PROXY_SILENT', { detail: 'its answer broke off' }));
+        else reject(swarmError('PROXY_SILENT', { detail: 'its response was incomplete' }));
       });
     });
 }

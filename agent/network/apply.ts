@@ -340,5 +340,5 @@ function insidePart(networks: readonly EngineNetwork[], records: Records): Part 
 
 export async function warnWithoutConntrack(commands: Commands, log: Log): Promise<void> {
   if ((await runs(commands, ['conntrack', '--version'])) !== true)
-    log.warn('cannot run conntrack: UDP flows and silent connections to ended tasks stay until they time out');
+    log.warn('cannot run conntrack: UDP flows and idle connections to stopped tasks stay open until they time out');
 }

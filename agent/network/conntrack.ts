@@ -81,7 +81,7 @@ export class StaleFlows {
     for (const listed of this.#suspects.mayBeIpv6 ? EITHER : [[]])
       left += await forget(this.#commands, 'udp', listed, isStale);
     if (left > 0) {
-      const what = 'the number of flows over UDP that are forgotten at once';
+      const what = 'the number of stale UDP flows that are deleted at once';
       throw swarmError('LIMIT_REACHED', { what, limit: limits.network_forgotten_max });
     }
     if (isForGood) this.#suspects = new Suspects(this.#records);

@@ -181,7 +181,7 @@ export class Networks {
       this.#ability.tell();
     };
     const backoff = new Backoff({ ...RETRY, random });
-    const complaint = new Complaint(log, 'some networks are not correct yet: trying again');
+    const complaint = new Complaint(log, 'cannot apply some networks yet: retrying');
     this.#retry = new Retry({ clock, backoff, complaint, again: () => void this.check() });
     const conditions: Conditions = {
       mayRemove: () => this.#hasFullSet,

@@ -247,6 +247,6 @@ export function answerOf<T, R>(command: string, json: string, nothing: T, read: 
   try {
     return read(answer);
   } catch (error) {
-    throw failed('none that this version knows', error);
+    throw failed('in an unexpected format', error);
   }
 }

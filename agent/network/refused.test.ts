@@ -66,7 +66,7 @@ test('networks: invalid or unexpected JSON from a tool is reported and does not 
   ]) {
     for (const [stdout, complaint] of [
       ['[{"ifname":"hsr0", slave1 eth1', /not valid JSON/],
-      ['null', /none that this version knows/],
+      ['null', /in an unexpected format/],
     ] as const) {
       host.run = async (argv, input) => {
         const outcome = await run(argv, input);

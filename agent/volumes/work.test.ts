@@ -287,7 +287,7 @@ for (const when of ['a copy', 'the start after a copy'])
       await assert.rejects(copy, { code: 'VOLUME_NOT_FILLED' });
     }
     const [copy = '', ...marks] = engine.volumes();
-    const lacking = `the volume db lacks the data that was copied to it: .*: no space left on device. All .* in the volume ${copy}. Run "swarm volume cp --replace NODE:${copy} NODE:db" `;
+    const lacking = `a copy into the volume db did not finish: .*: no space left on device. The complete data is in the volume ${copy}. Run "swarm volume cp --replace NODE:${copy} NODE:db" `;
     assert.match(errors.join(), new RegExp(`^${lacking}`));
     assert.deepEqual([marks, engine.content(copy), engine.containers.size], [['db.unfilled'], content('new'), 0]);
     makeRoom();

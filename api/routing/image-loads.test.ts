@@ -17,7 +17,7 @@ import { contentTag, multiTag } from '../../model/image/built.js';
 import { confinedLoad, passLoad } from './image-loads.js';
 
 const REPOSITORY = 'swarm.internal/shop/web';
-const REFUSED = /does not stand for the content/;
+const REFUSED = /does not match the content/;
 const SETTINGS = { config: { User: 'app' } };
 const layerOf = (text: string): Promise<Buffer> => tarOf([{ name: 'run', content: text.repeat(100_000) }]);
 const [CLEAN, OTHER] = [await layerOf('a'), await layerOf('b')];

@@ -114,7 +114,7 @@ test('--build: nothing is deployed after a build that fails or is for another pr
   assert.equal(local.size, 0);
   fake.nodes.clear();
   addNode('full', 'x86_64');
-  assert.match(await refusal(), /no node has got the image .* node full: .*no space left/);
+  assert.match(await refusal(), /no node received the image .* node full: .*no space left/);
   assert.equal(fake.services.size, 0);
 });
 

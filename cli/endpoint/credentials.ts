@@ -33,7 +33,7 @@ function isFolder(path: string, source: string, files: Files): boolean {
     // The error does not show the value, which may be a secret without its beginning.
     throw swarmError('CREDENTIALS_INVALID', {
       source,
-      why: 'they are no line of credentials, and no file or folder has that name',
+      why: 'the value is not a credentials line, and no file or folder has that name',
     });
   }
 }

@@ -102,7 +102,7 @@ const flags: readonly Flag<Draft>[] = [
   ),
   text(
     '--quorum <group|false>',
-    'Stop the tasks of all services in this group one at a time, as members of a clustered store. "false": they are none',
+    'Stop the tasks of all services in this group one at a time, as members of a clustered store. "false": not members',
     (draft, value) => {
       const disabled = value === 'false';
       draft.spec.quorum = value === '' ? null : { group: disabled ? '' : value, disabled };

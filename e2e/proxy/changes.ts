@@ -118,7 +118,7 @@ export async function changeTests(t: TestContext, it: ProxyStage): Promise<void>
     await it.shell('mv /run/proxy/shared/fallback.pem /run/fallback.pem');
     it.route('refused', ['refused.test:8080,tls=none']);
     await it.tell();
-    await until('the status says so', async () => (await it.problem()).includes('refuses a change'));
+    await until('the status says so', async () => (await it.problem()).includes('rejected a change'));
     t.diagnostic(await it.problem());
     it.tasks('app', 'c');
     await it.tell();

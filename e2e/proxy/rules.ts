@@ -162,7 +162,7 @@ export async function ruleTests(t: TestContext, it: ProxyStage, { keepsLineEnds 
     await it.shell('mv /run/proxy/shared/fallback.pem /run/fallback.pem');
     serve(['late.test:8080,tls=none,users=team', 'other.test:8080,tls=none', 'other.test:8080/new,tls=none,allow=::1']);
     await it.tell();
-    await until('the status says so', async () => (await it.problem()).includes('refuses a change'));
+    await until('the status says so', async () => (await it.problem()).includes('rejected a change'));
     for (const url of ['http://late.test/', 'http://other.test/new']) assert.equal(await visitor.status(url), 503);
     await it.shell('mv /run/fallback.pem /run/proxy/shared/');
     serve(['late.test:8080,tls=none,users=team', 'staging.test:8080', 'staging.test:8082/api']);

@@ -28,11 +28,11 @@ async function joinChunks(reader: Reader): Promise<Buffer> {
   const chunks: Buffer[] = [];
   for (;;) {
     const [, digits] = /^([\da-f]{1,8})\s*(?:;|$)/i.exec(await reader.line()) ?? [];
-    if (digits === undefined) throw unreadable('a piece of the body has no length');
+    if (digits === undefined) throw unreadable('a chunk of the body has no valid size');
     const length = parseInt(digits, 16);
     if (length === 0) break;
-    if (chunks.push(await reader.take(length)) > CHUNKS_MAX) throw unreadable('the body has too many pieces');
-    if ((await reader.line()) !== '') throw unreadable('a piece of the body is longer than it says');
+    if (chunks.push(await reader.take(length)) > CHUNKS_MAX) throw unreadable('the body has too many chunks');
+    if ((await reader.line()) !== '') throw unreadable('a chunk of the body is longer than its declared size');
   }
   for (let trailers = 0; (await reader.line()) !== ''; trailers++)
     if (trailers >= CHUNKS_MAX) throw unreadable('the body has too many trailers');
@@ -75,7 +75,7 @@ class Reader {
     for (;;) {
       const end = this.rest.subarray(0, LINE_BYTES_MAX).indexOf('\r\n');
       if (end >= 0) return (await this.take(end + 2)).toString('latin1', 0, end);
-      if (this.rest.length >= LINE_BYTES_MAX) throw unreadable('a piece of the body has no length');
+      if (this.rest.length >= LINE_BYTES_MAX) throw unreadable('a chunk of the body has no valid size');
       this.rest = Buffer.concat([this.rest, await this.#next()]);
     }
   }

@@ -22,12 +22,12 @@ const PARTS = {
     kernel: 'the modules nft_socket and nft_dup_ipv4',
   },
   resets: {
-    loss: 'silent connections to ended tasks stay until they time out',
+    loss: 'idle connections to stopped tasks stay open until they time out',
     kernel: 'chains of the type "route" in nftables',
     isBuiltIn: true,
   },
   tc: {
-    loss: 'large requests may hang where the path to another node is narrow',
+    loss: 'large requests may hang where the path to another node has a small MTU',
     kernel: 'the modules sch_ingress, cls_u32 and act_mirred',
     tool: 'tc',
   },

@@ -7,7 +7,7 @@ export const access = {
     'INVALID_ARGUMENT',
   ),
   ACCESS_ENDED: row(
-    'the certificate of {name} {why}. An administrator makes a new one with "swarm access add"',
+    'the certificate of {name} {why}. Ask an administrator to create a new one with "swarm access add"',
     'UNAUTHENTICATED',
   ),
   ACCESS_REFUSED: row('{what} needs the role {needed}, and {name} has the role {role}', 'PERMISSION_DENIED'),

@@ -12,19 +12,16 @@ export const api = {
   ),
   ARCHIVE_UNREADABLE: row('cannot read the archive: {why}', 'INVALID_ARGUMENT'),
   IMAGE_NOT_AS_NAMED: row(
-    'the name {image} does not stand for the content of this image. Send it with "swarm stack deploy --build", of 0.10.0 or later',
+    'the name {image} does not match the content of this image. Send it with "swarm stack deploy --build" (0.10.0 or later)',
     'INVALID_ARGUMENT',
   ),
-  LAYER_NOT_AS_NAMED: row(
-    'what has arrived as the layer {layer} has the digest {found}: send it again',
-    'INVALID_ARGUMENT',
-  ),
+  LAYER_NOT_AS_NAMED: row('the uploaded layer {layer} has the wrong digest {found}: send it again', 'INVALID_ARGUMENT'),
   LAYER_MISSING: row(
     'the manager does not have the layer {layer} for this stack: send it first',
     'FAILED_PRECONDITION',
   ),
   LAYER_UNCHECKED: row(
-    'a layer of {image} is neither a tar file nor in gzip, so its digest cannot be checked. Build on an image without zstd, or let an administrator deploy',
+    'a layer of {image} is not plain tar or gzip, so its digest cannot be checked. Build on an image without zstd, or let an administrator deploy',
     'PERMISSION_DENIED',
   ),
   LAYERS_NO_ROOM: row("the manager's disk has no room for more layers: send the whole image", 'RESOURCE_EXHAUSTED'),
@@ -56,7 +53,7 @@ export const api = {
   ),
   VOLUME_CLOSED: row('access to the volume {name} is not allowed: {why}', 'PERMISSION_DENIED'),
   VOLUME_ELSEWHERE: row(
-    'the data of the volume {name} is not in a folder of the engine, but where its driver {driver} puts it: put the files there yourself, or remove the volume first',
+    'the driver {driver} stores the volume {name} outside the folders of the engine: copy the files there yourself, or remove the volume first',
     'FAILED_PRECONDITION',
   ),
   VOLUME_AWAITED: row(
@@ -65,12 +62,12 @@ export const api = {
     true,
   ),
   VOLUME_UNFILLED: row(
-    'the volume {name} lacks the data that was copied to it: {why}. All of that data is in the volume {from}. Run "swarm volume cp --replace NODE:{from} NODE:{name}" with the name of this node. To use {name} as it is, run "docker volume rm {mark}" on the node',
+    'a copy into the volume {name} did not finish: {why}. The complete data is in the volume {from}. Run "swarm volume cp --replace NODE:{from} NODE:{name}" with the name of this node. To use {name} as it is, run "docker volume rm {mark}" on the node',
     'FAILED_PRECONDITION',
     true,
   ),
   VOLUME_NOT_FILLED: row(
-    'cannot fill the volume {name}: {why}. All of the new data is in the volume {from}',
+    'cannot copy into the volume {name}: {why}. All of the new data is in the volume {from}',
     'ABORTED',
   ),
   PORT_SILENT: row('nothing answers at port {port} of the container: {why}', 'UNAVAILABLE'),

@@ -13,7 +13,7 @@ export const backupRuns = {
   OPERATION_CANCELLED: row('{why}', 'ABORTED'),
   BACKUP_STORED_SUSPECT: row('{why}', 'FAILED_PRECONDITION'),
   RESTORE_UNCONFIRMED: row(
-    'nothing was restored. To replace the data without a question, use --replace or --yes',
+    'nothing was restored. To replace the data without a prompt, use --replace or --yes',
     'FAILED_PRECONDITION',
   ),
   STACK_BUSY: row(
@@ -31,15 +31,15 @@ export const backupRuns = {
   ),
   RESTORE_NO_MOMENT: row('cannot restore the volume {name} to {at}: its backups cover the time {spans}', 'NOT_FOUND'),
   RESTORE_INCOMPLETE: row(
-    'the backups of {name} lack all that was committed after {moment}: {shortfall}. {advice}',
+    'the backups of {name} are missing all commits after {moment}: {shortfall}. {advice}',
     'FAILED_PRECONDITION',
   ),
   RESTORE_REPLACES: row(
-    'the volume {name} has data on {node}. A restore stops its tasks, and sets that data aside',
+    'the volume {name} has data on {node}. A restore stops its tasks, and moves that data to another volume',
     'FAILED_PRECONDITION',
   ),
   RESTORE_LONE_MEMBER: row(
-    'the volume {name} has the data of one member of {store}, and old data would not agree with the other members. Let a lost member recover from its peers, by the procedure of its program. To go back to a backup, {whole}. To restore only this member anyway, add --alone',
+    "the volume {name} holds one member of {store}, and old data would be inconsistent with the other members. Recover a lost member from its peers, with the store's own procedure. To go back to a backup, {whole}. To restore only this member anyway, add --alone",
     'FAILED_PRECONDITION',
   ),
   RESTORE_UNCLEAR: row('{why}. The restore was in its last step: {left}', 'UNAVAILABLE'),
@@ -51,17 +51,14 @@ export const backupRuns = {
   ),
   ARCHIVE_FAILED: row('{why}', 'FAILED_PRECONDITION'),
   STANDBY_FAILED: row('{why}', 'FAILED_PRECONDITION'),
-  BACKUP_OVERTIME: row('the {work} has not ended within {limit}', 'DEADLINE_EXCEEDED'),
-  TARGET_NO_NODE: row(
-    'no manager can reach the backup target: none is ready and runs this version of swarm-ts',
-    'UNAVAILABLE',
-  ),
+  BACKUP_OVERTIME: row('the {work} did not finish within {limit}', 'DEADLINE_EXCEEDED'),
+  TARGET_NO_NODE: row('cannot access the backup target: no ready manager runs this version of swarm-ts', 'UNAVAILABLE'),
   TARGET_RESERVED: row(
     '{why}, so the worker {node} does not get its password. Use a manager, or give the managers and the volumes targets with different passwords',
     'FAILED_PRECONDITION',
   ),
   TARGET_SHARED: row(
-    "the managers' backups in {name} would have a password that workers have got, or need for volumes. Give the managers a target of their own, with a new password",
+    "the managers' backups in {name} would use a password that workers already know, or need for volumes. Give the managers a target of their own, with a new password",
     'FAILED_PRECONDITION',
   ),
 };

@@ -18,9 +18,15 @@ export const ca = {
     'FAILED_PRECONDITION',
   ),
   CSR_INVALID: row('invalid certificate request: {detail}', 'INVALID_ARGUMENT'),
-  CERTIFICATE_MISSING: row('{method} needs a certificate of this cluster', 'UNAUTHENTICATED'),
+  CERTIFICATE_MISSING: row(
+    '{method} requires a client certificate of this cluster: use "swarm access add" for users, or "swarm join" for nodes',
+    'UNAUTHENTICATED',
+  ),
   CERTIFICATE_REFUSED: row('the certificate was refused: {detail}', 'UNAUTHENTICATED'),
-  CLOCK_WRONG: row('{detail}. Correct the wrong clock, as with "timedatectl set-ntp true"', 'FAILED_PRECONDITION'),
+  CLOCK_WRONG: row(
+    '{detail}. Correct the wrong clock, for example with "timedatectl set-ntp true"',
+    'FAILED_PRECONDITION',
+  ),
   CERTIFICATE_EXPIRED: row(
     "this node's certificate expired at {at}. Check the clock. If it is right, leave the swarm and join again.",
     'FAILED_PRECONDITION',

@@ -8,7 +8,7 @@ export const cli = {
   SECRET_NOT_FOUND: row('secret not found: {name}', 'NOT_FOUND'),
   CONFIG_NOT_FOUND: row('config not found: {name}', 'NOT_FOUND'),
   NO_HISTORY: row('stack {stack} has no history: {why}', 'FAILED_PRECONDITION'),
-  STACK_REVISION_NOT_FOUND: row('stack {stack} has no revision {number}. These are kept: {kept}', 'NOT_FOUND'),
+  STACK_REVISION_NOT_FOUND: row('stack {stack} has no revision {number}. Available revisions: {kept}', 'NOT_FOUND'),
   NO_EARLIER_REVISION: row(
     'stack {stack} has no earlier revision that succeeded: see "swarm stack history {stack}"',
     'FAILED_PRECONDITION',
@@ -30,7 +30,7 @@ export const cli = {
     'FAILED_PRECONDITION',
   ),
   REVISION_UNRESTORABLE: row(
-    'stack {stack} cannot return to revision {number}, and nothing was changed. Choose another revision, or deploy the files of this one:{reasons}',
+    'stack {stack} cannot return to revision {number}, and nothing was changed. Choose another revision, or deploy its stack files:{reasons}',
     'FAILED_PRECONDITION',
   ),
   STACK_NAME_TAKEN: row(
@@ -54,9 +54,9 @@ export const cli = {
     'the build of {service} has made an image for {made}, but the nodes need {wanted}. Install the plugin buildx of the docker command, and use base images for that platform',
     'FAILED_PRECONDITION',
   ),
-  IMAGE_NOT_SENT: row('no node has got the image {image}, so nothing was deployed: {why}', 'FAILED_PRECONDITION'),
+  IMAGE_NOT_SENT: row('no node received the image {image}, so nothing was deployed: {why}', 'FAILED_PRECONDITION'),
   UPLOAD_BROKEN: row(
-    'the upload broke off after {kept} of {all}: {why}. Run the command again: the cluster keeps finished layers',
+    'the upload was interrupted after {kept} of {all}: {why}. Run the command again: the cluster keeps finished layers',
     'UNAVAILABLE',
   ),
   NO_TIMELINE: row(
@@ -69,7 +69,7 @@ export const cli = {
   ),
   NODE_TOO_OLD: row('{node} runs an older version of swarm-ts: update it', 'UNIMPLEMENTED'),
   NODE_LOST: row('{why}: when "swarm node ls" shows {node} as Ready, run this command again', 'UNAVAILABLE'),
-  DAEMON_LOST: row('swarmd has ended: when "swarm node ls" works again, run this command again', 'UNAVAILABLE'),
+  DAEMON_LOST: row('swarmd has exited: when "swarm node ls" works again, run this command again', 'UNAVAILABLE'),
   COPY_FAILED: row('{why}. {left}', 'ABORTED'),
   CONNECTION_LOST: row('the connection to {task} on {node} broke: {what}', 'UNAVAILABLE'),
   NO_ANSWER: row('no answer from swarmd at {addr}: {why}', 'UNAVAILABLE', true),
@@ -88,7 +88,7 @@ export const cli = {
   REGISTRY_CREDENTIALS: row('cannot read credentials for {server} from {path}: {detail}', 'FAILED_PRECONDITION'),
   HOST_UNFIT: row('this host cannot be a node: {why}. Run `swarm check` for details', 'FAILED_PRECONDITION'),
   NO_SERVICE: row(
-    'swarm-ts has set up no service for swarmd at {host}, and finds no swarmd that it has started in the background as this user: restart your own service, or start swarmd yourself with its usual flags',
+    'swarm-ts did not install a service for swarmd at {host}, or start it in the background as this user: restart your own service, or start swarmd yourself with its usual flags',
     'FAILED_PRECONDITION',
   ),
   ROOT_NEEDED: row('only root can start swarmd: run this command with sudo ({why})', 'FAILED_PRECONDITION'),

@@ -53,7 +53,7 @@ export const control = {
   INVALID_FILTER_VALUE: row("Invalid {key} filter: '{value}'", 'INVALID_ARGUMENT'),
   NO_PREVIOUS_SPEC: row('service {name} does not have a previous spec', 'FAILED_PRECONDITION'),
   SERVICE_REVISION_UNKNOWN: row(
-    'service {name} has no revision {number}. "swarm service history {name}" lists those that are kept',
+    'service {name} has no revision {number}. "swarm service history {name}" lists the available revisions',
     'NOT_FOUND',
   ),
   SERVICE_REVISION_UNUSABLE: row(
@@ -73,8 +73,5 @@ export const control = {
   ),
   MANAGER_LAST: row('attempting to {what} the last manager of the swarm: this is not possible', 'FAILED_PRECONDITION'),
   WATCH_RENEWED: row('the stream of changes was interrupted: {why}. Open it again', 'UNAVAILABLE', true),
-  LOG_REMOVED: row(
-    'reading logs failed: somebody has removed its container, and its log with it',
-    'FAILED_PRECONDITION',
-  ),
+  LOG_REMOVED: row('reading logs failed: its container was removed, together with its log', 'FAILED_PRECONDITION'),
 };

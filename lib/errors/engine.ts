@@ -17,7 +17,7 @@ export const engine = {
   ENGINE_REFUSED: row('{action}: {detail}', 'FAILED_PRECONDITION'),
   // The engine's own text comes first, because people search for it, and tables show only the beginning.
   BIND_SOURCE_MISSING: row(
-    'bind source path does not exist: {path}. If another node has its data, keep the service there with a constraint. Only if the service is meant to begin without any files, create it',
+    'bind source path does not exist: {path}. If another node has its data, pin the service there with a constraint. Create the path only if the service should start without any files',
     'FAILED_PRECONDITION',
   ),
   NOT_ALLOWED: row('this node does not allow {what}: its swarmd runs without --allow {what}', 'FAILED_PRECONDITION'),

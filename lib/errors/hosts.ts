@@ -2,7 +2,7 @@ import { row } from './row.js';
 
 /** Errors of the commands that install swarm-ts on hosts. */
 export const hosts = {
-  PACKAGE_INVALID: row('{what} is no usable package of swarm-ts: {why}', 'INVALID_ARGUMENT'),
+  PACKAGE_INVALID: row('{what} is not a valid swarm-ts package: {why}', 'INVALID_ARGUMENT'),
   PACKAGE_MISSING: row(
     'the swarm runs {build}, and no manager could send it. Name its package with --package FILE.{lines}',
     'FAILED_PRECONDITION',
@@ -13,12 +13,12 @@ export const hosts = {
   ),
   HOST_LACKS: row('{host} cannot be a node yet. Nothing was changed.{lines}', 'FAILED_PRECONDITION'),
   NOT_PREPARED: row(
-    'not every host could be prepared. When the cause is gone, run this command again: it does what is left.{lines}',
+    'not every host could be prepared. Fix the cause, and run this command again to continue.{lines}',
     'FAILED_PRECONDITION',
   ),
   NO_RUNTIME: row('{host} has no Node.js that is new enough, and {why}', 'FAILED_PRECONDITION'),
   NODEJS_UNUSABLE: row(
-    'cannot take Node.js from {from}: {why}. $SWARM_NODEJS may name a mirror of nodejs.org/dist, an archive from there, or a folder with such archives',
+    'cannot get Node.js from {from}: {why}. $SWARM_NODEJS may name a mirror of nodejs.org/dist, an archive from there, or a folder with such archives',
     'FAILED_PRECONDITION',
   ),
   HOST_TAKEN: row(

@@ -3,7 +3,7 @@ import { row } from './row.js';
 /** The lines that nodes keep. */
 export const logKeeping = {
   LOG_PATTERN_INVALID: row(
-    'the pattern is invalid: {why}. It is a regular expression of RE2: to find one of ( ) [ ] . * + ? | ^ $, put a backslash before it',
+    'the pattern is invalid: {why}. Patterns are RE2 regular expressions: to match one of ( ) [ ] . * + ? | ^ $, put a backslash before it',
     'INVALID_ARGUMENT',
   ),
   LOG_PATTERN_SLOW: row(
@@ -16,7 +16,7 @@ export const logKeeping = {
     true,
   ),
   LOG_MATCHES_TOO_MANY: row(
-    'too many lines match that only the engine has. Search a shorter time',
+    'too many matches in logs that only the engine has. Search a shorter time range',
     'RESOURCE_EXHAUSTED',
   ),
 };

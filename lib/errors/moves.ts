@@ -5,23 +5,23 @@ export const moves = {
   MOVE_REFUSED: row('cannot move the volume {name}: {why}', 'FAILED_PRECONDITION'),
   MOVE_NEEDLESS: row('the volume {name} is already on {node}', 'ALREADY_EXISTS'),
   MOVE_UNREACHABLE: row(
-    'swarmd cannot copy the folder of the volume {name} in passes. That needs GNU tar, and an engine on the same host that is not rootless. Stop the service, and use "swarm volume cp"',
+    'swarmd cannot copy the volume {name} incrementally. That needs GNU tar, and an engine on the same host that is not rootless. Stop the service, and use "swarm volume cp"',
     'FAILED_PRECONDITION',
   ),
   MOVE_TOO_MANY_FILES: row(
-    'the volume has too many files to copy it in passes. Stop the service, and use "swarm volume cp"',
+    'the volume has too many files for an incremental copy. Stop the service, and use "swarm volume cp"',
     'RESOURCE_EXHAUSTED',
   ),
   MOVE_NO_SPACE: row('the data takes {needed}, and the disk of {node} has only {free} free', 'RESOURCE_EXHAUSTED'),
   MOVE_PAUSE_TOO_LONG: row(
-    'the last pass would stop the tasks for about {expected}, and --max-pause allows {limit}. Allow more, or try again when less is written',
+    'the last pass would stop the tasks for about {expected}, and --max-pause allows {limit}. Increase it, or try again when there are fewer writes',
     'FAILED_PRECONDITION',
   ),
   MOVE_PAUSE_OVER: row(
-    'the tasks of the volume {name} may be stopped for {limit}, and that was too short. To allow more, repeat the move with a longer --max-pause',
+    'the move of the volume {name} exceeded the maximum pause of {limit}. Repeat it with a longer --max-pause',
     'DEADLINE_EXCEEDED',
   ),
-  MOVE_FILES_FAILED: row('cannot work on the files of the volume: {detail}', 'FAILED_PRECONDITION'),
+  MOVE_FILES_FAILED: row('cannot access the files of the volume: {detail}', 'FAILED_PRECONDITION'),
   MOVE_FORGOTTEN: row('swarmd was restarted during the move. Run the command again', 'ABORTED'),
   MOVE_DIFFERS: row(
     'the copy of the volume {name} differs from the original, since folders were renamed during a pass or something else writes to it. Run the command again',
@@ -33,11 +33,11 @@ export const moves = {
     'FAILED_PRECONDITION',
   ),
   STAGING_GONE: row(
-    'the new data of the volume {name} is gone: the node was restarted, or somebody has removed it. Run the command again',
+    'the new data of the volume {name} is gone: the node was restarted, or the data was removed. Run the command again',
     'ABORTED',
   ),
   VOLUME_RESULT_GONE: row(
-    'the managers no longer know how the {kind} of {name} has ended. "swarm volume ls" shows the volume',
+    'the result of the {kind} of {name} is no longer stored. "swarm volume ls" shows the volume',
     'NOT_FOUND',
   ),
 };

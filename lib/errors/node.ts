@@ -26,13 +26,13 @@ export const node = {
     'DEADLINE_EXCEEDED',
   ),
   MEMBERSHIP_BUSY: row(
-    '"swarm {what}" is still running on this host: try again when it has ended',
+    '"swarm {what}" is still running on this host: try again when it has finished',
     'FAILED_PRECONDITION',
     true,
   ),
   STATE_DAMAGED: row('{path} cannot be read: {detail}', 'INTERNAL'),
   NODE_DAMAGED: row(
-    'This host is a node of a swarm, but cannot go on as one: {why}. Its containers keep running. If you have a copy of the file, put it back and restart swarmd. {advice}',
+    'This host belongs to a swarm, but cannot run as a node: {why}. Its containers keep running. If you have a copy of the file, put it back and restart swarmd. {advice}',
     'FAILED_PRECONDITION',
     false,
     503,
@@ -64,7 +64,7 @@ export const node = {
   ),
   MANAGER_DOWN: row('The manager on this node is not running: {why}', 'UNAVAILABLE', true),
   DISK_FULL: row(
-    'the disk is full: free up {megabytes} MB for {folder}, and the manager continues',
+    'the disk is full: free up {megabytes} MB for {folder}. The manager then resumes automatically',
     'RESOURCE_EXHAUSTED',
     true,
   ),
@@ -114,7 +114,7 @@ export const node = {
     'INVALID_ARGUMENT',
   ),
   BACKUP_SEALED: row(
-    '{path} is sealed. To restore it, you need the unlock key that was valid when it was made: type the key when asked, or pass it on standard input.',
+    '{path} is encrypted. To restore it, you need the unlock key that was valid when it was made: type the key when asked, or pass it on standard input.',
     'INVALID_ARGUMENT',
   ),
   BACKUP_KEY_WRONG: row(

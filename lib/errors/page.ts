@@ -17,7 +17,7 @@ export const page = {
   PAGE_UNAVAILABLE: row('this host cannot serve the web UI now: {why}', 'UNAVAILABLE', true),
   PAGE_CERTIFICATE: row('no certificate for the web UI: {why}', 'FAILED_PRECONDITION'),
   PAGE_NOT_SERVED: row(
-    'no manager serves the web UI to a team. {remedy} To serve it locally, run "swarm ui".',
+    'no manager serves the web UI over the network. {remedy} To serve it locally, run "swarm ui".',
     'FAILED_PRECONDITION',
   ),
   PAGE_PORT_REFUSED: row(
@@ -25,7 +25,7 @@ export const page = {
     'FAILED_PRECONDITION',
   ),
   PAGE_SEARCH_TOO_NEW: row(
-    'the manager runs an older version of swarm-ts, which has no regular expressions, counts or requests in its logs: upgrade the cluster',
+    'the manager runs an older version of swarm-ts, whose log search lacks regular expressions, counts and request logs: upgrade the cluster',
     'UNIMPLEMENTED',
   ),
   PAGE_DAEMON_TOO_OLD: row(
@@ -34,7 +34,7 @@ export const page = {
   ),
   PAGE_PLAN_CHANGED: row('the cluster has changed since the plan was made, so nothing was done', 'ABORTED'),
   NO_SHELL: row(
-    'no shell starts in {task}: its image needs "sh" for a terminal. "swarm exec" runs the programs that it has ({detail})',
+    'cannot start a shell in {task}: a terminal needs "sh" in the image. Use "swarm exec" for other programs ({detail})',
     'FAILED_PRECONDITION',
   ),
   PAGE_FILES_UNREAD: row('the files cannot be read: {why}', 'INVALID_ARGUMENT'),

@@ -17,7 +17,7 @@ export const raft = {
     'ABORTED',
   ),
   HISTORY_UNAVAILABLE: row(
-    'this manager cannot use its history in {dir} now: {detail}. Try again, or ask another manager',
+    'the history of this manager in {dir} is unavailable: {detail}. Try again, or ask another manager',
     'UNAVAILABLE',
     true,
   ),
@@ -41,7 +41,7 @@ export const raft = {
     'FAILED_PRECONDITION',
   ),
   RAFT_LOG_OLD: row(
-    'the raft log of this manager has lost entries: it ends at entry {last}, but this manager had confirmed entry {confirmed}. Somebody has probably restored an old copy of the state folder or of the whole machine. When a majority of the managers answers, this one copies the state from the leader',
+    'the raft log of this manager has lost entries: it ends at entry {last}, but this manager had confirmed entry {confirmed}. Somebody has probably restored an old copy of the state folder or of the whole machine. This manager will copy the state from the leader once a majority is reachable',
     'FAILED_PRECONDITION',
   ),
   RAFT_GROUP_MISSING: row('{dir} has no raft log', 'FAILED_PRECONDITION'),

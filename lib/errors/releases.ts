@@ -3,27 +3,27 @@ import { row } from './row.js';
 /** Errors of revisions, deploys and canaries. */
 export const releases = {
   DEPLOY_OVERTAKEN: row(
-    'another deploy of stack {stack} came first: revision {number}{by}. This one has changed no service. Use "swarm stack history {stack}" to see it, and run the command again to deploy over it',
+    'another deploy of stack {stack} came first: revision {number}{by}. This deploy changed no service. See that revision with "swarm stack history {stack}", and run the command again to deploy over it',
     'ABORTED',
   ),
   DEPLOY_FAILED: row('{what} has failed: {why}', 'FAILED_PRECONDITION'),
   DEPLOY_SUPERSEDED: row('{what} was {how}', 'ABORTED'),
   VOLUME_HAS_SERVER: row('{conflict}', 'FAILED_PRECONDITION'),
   DIRECTORY_IN_USE: row(
-    '{directory} is in use by the container {container}, which is no task of this node. Two servers on the same files destroy them. To start this task, stop that container',
+    '{directory} is in use by the container {container}, which is not a task of this node. Two servers would corrupt the files. To start this task, stop that container',
     'FAILED_PRECONDITION',
     true,
   ),
   OLDER_DATA: row(
-    '{changes}. To go on with the older data, and without the later writes, give swarm the flag --accept-older-data',
+    '{changes}. To continue with the older data, without the later writes, run swarm with --accept-older-data',
     'FAILED_PRECONDITION',
   ),
   VARIABLE_UNSET: row(
-    'stack {stack} would lose values that it runs with, so nothing was changed. Set the variables, or keep them in the cluster with "swarm stack env import {stack}". To empty a variable, set it to "". The values:{losses}',
+    'stack {stack} would lose values that it currently uses, so nothing was changed. Set the variables, or keep them in the cluster with "swarm stack env import {stack}". To empty a variable, set it to "". The values:{losses}',
     'FAILED_PRECONDITION',
   ),
   VARIABLE_DIFFERS: row(
-    'stack {stack} has another value of {names}, on which its data may depend. Nothing was stored. {remedy}',
+    'stack {stack} already has a different value for {names}, on which its data may depend. Nothing was stored. {remedy}',
     'FAILED_PRECONDITION',
   ),
   VARIABLES_TOO_LARGE: row(
@@ -31,7 +31,7 @@ export const releases = {
     'INVALID_ARGUMENT',
   ),
   VARIABLE_CONFLICT: row(
-    'stack {stack} has stored variables that the shell sets to other values. {remedy}. The variables:{values}',
+    'the shell environment conflicts with stored variables of stack {stack}. {remedy}. The variables:{values}',
     'FAILED_PRECONDITION',
   ),
   VARIABLE_SEALED: row(
@@ -46,14 +46,17 @@ export const releases = {
     'stack {stack} is too large for a revision: its services take {bytes} bytes, and the limit is {limit}. Split it into several stacks',
     'RESOURCE_EXHAUSTED',
   ),
-  DEPLOY_NEEDS_REVISION: row('cannot use {what}, since this deploy can have no revision: {why}', 'FAILED_PRECONDITION'),
+  DEPLOY_NEEDS_REVISION: row(
+    'cannot use {what}, since this deploy cannot be stored as a revision: {why}',
+    'FAILED_PRECONDITION',
+  ),
   RUN_CLOSED: row('running a command for service {name} is not allowed: {why}', 'PERMISSION_DENIED'),
   RUN_WITHOUT_DATA: row(
     'cannot run a command with the data of service {name}: {why}. Use "--volumes none" to run it without',
     'FAILED_PRECONDITION',
   ),
   RUN_WITHOUT_NETWORK: row(
-    'cannot run a command in the network of service {name}: it is that of {owner}, which has no running task there. See "swarm service ps {owner}"',
+    'cannot run a command in the network of service {name}: it shares the network of {owner}, which has no running task there. See "swarm service ps {owner}"',
     'FAILED_PRECONDITION',
   ),
   RUN_FAILED: row('the command {what}: {why}', 'ABORTED'),
@@ -63,7 +66,7 @@ export const releases = {
   ),
   NO_CANARIES: row('{what} has no canaries that wait for a promotion', 'FAILED_PRECONDITION'),
   CANARIES_NOT_UP: row(
-    'not all canaries of service {name} serve at present. Use "swarm service ps {name}" to see why, and promote them when they do',
+    'not all canaries of service {name} are serving. Use "swarm service ps {name}" to see why, and promote them when they are',
     'FAILED_PRECONDITION',
   ),
   OTHER_CANARIES: row(

@@ -10,7 +10,7 @@ export const remote = {
   ),
   SSH_BROKEN: row('the connection to {host} broke: {said}', 'UNAVAILABLE', true),
   SSH_NO_NODE: row(
-    '{host} has neither swarm-ts nor Node.js in the PATH of commands that ssh runs. "swarm init" and "swarm node add" install all that it needs',
+    '{host} has neither swarm-ts nor Node.js in the PATH of commands that ssh runs. "swarm init" and "swarm node add" install both',
     'FAILED_PRECONDITION',
   ),
   NOT_INSTALLED_THERE: row(
@@ -39,7 +39,7 @@ export const remote = {
     'UNAUTHENTICATED',
   ),
   CREDENTIALS_NO_HOST: row(
-    'the credentials in {source} name no manager: {how}, such as tcp://10.0.0.1:2376. Managers answer there if swarmd runs with --api',
+    'the credentials in {source} contain no manager address: {how}, such as tcp://10.0.0.1:2376. Managers answer there if swarmd runs with --api',
     'INVALID_ARGUMENT',
   ),
   CONTEXT_NOT_FOUND: row(

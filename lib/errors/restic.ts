@@ -26,12 +26,12 @@ export const restic = {
   ),
   TARGET_DENIED: row('{address} refuses access: {detail}. Check the keys and their rights', 'FAILED_PRECONDITION'),
   TARGET_UNTRUSTED: row(
-    'the server of {address} may be another one than it should be: {detail}. If it is the right one, give the backup target its {proof}',
+    'cannot verify the server of {address}: {detail}. If you trust it, give the backup target its {proof}',
     'FAILED_PRECONDITION',
   ),
   TARGET_FULL: row('{address} is full: {detail}. Make room there, or keep fewer backups', 'RESOURCE_EXHAUSTED'),
   TARGET_NOT_STORING: row(
-    '{address} does not store data: {detail}. Check whether it is full, and read the log of its server',
+    '{address} does not accept writes: {detail}. Check whether it is full, and read the log of its server',
     'UNAVAILABLE',
   ),
   REPOSITORY_MISSING: row(
@@ -39,17 +39,17 @@ export const restic = {
     'NOT_FOUND',
   ),
   REPOSITORY_PASSWORD: row(
-    'the password does not open {address}. Give the backup target the password with which it was created',
+    'wrong password for {address}. Give the backup target the password with which it was created',
     'FAILED_PRECONDITION',
   ),
   REPOSITORY_LOCKED: row('{address} is locked by {holder}. {advice}', 'FAILED_PRECONDITION'),
-  BACKUP_UNREADABLE: row('restic could not read all files, so the backup does not count: {detail}', 'ABORTED'),
+  BACKUP_UNREADABLE: row('restic could not read all files, so the backup will not be used: {detail}', 'ABORTED'),
   BACKUP_VOLUME_MISSING: row('the node has no volume {name}, so there is nothing to back up', 'NOT_FOUND'),
   BACKUP_COMMAND_FAILED: row('the command "{role}" {how}', 'ABORTED'),
   BACKUP_NOT_LOADED: row('cannot load the backup: {why}', 'FAILED_PRECONDITION'),
   RESTORE_TEST_QUERY: row('the database was restored, but its "test_query" {how}', 'FAILED_PRECONDITION'),
   RESTORE_TEST_NO_SPACE: row(
-    'the test needs {needed}, but the disk has only {free} free, of which {reserve} must stay so. Make room, or test on another node with --node',
+    'the test needs {needed}, but the disk has only {free} free, of which {reserve} must stay free. Make room, or test on another node with --node',
     'RESOURCE_EXHAUSTED',
   ),
   EXEC_OUTPUT_DOUBTFUL: row(

@@ -21,7 +21,7 @@ export const routes = {
   ),
   HOST_NOT_ROUTED: row('no route has the host {host}', 'NOT_FOUND'),
   NO_INTERNAL_ROOT: row(
-    'the swarm has signed no certificate of a site yet. It creates its root with the first private name, or route with tls=internal',
+    'the swarm has no root CA for sites yet. It creates one for the first route with a private name or tls=internal',
     'FAILED_PRECONDITION',
   ),
   ROUTES_SWAPPED: row(

@@ -11,13 +11,13 @@ export const volumes = {
     'FAILED_PRECONDITION',
   ),
   DATA_IN_TRANSITION: row(
-    'a {kind} is putting the data of the {subject} in place, which must not end halfway. Try again in a moment',
+    'a {kind} of the {subject} is committing, and cannot be interrupted. Try again in a moment',
     'FAILED_PRECONDITION',
   ),
   VOLUME_IDLE: row('no move, backup or restore of the volume {name} is under way', 'FAILED_PRECONDITION'),
-  VOLUME_CHANGED: row('another copy of the volume {name} has become the true one meanwhile', 'ABORTED'),
+  VOLUME_CHANGED: row('another copy of the volume {name} became the true copy during this operation', 'ABORTED'),
   VOLUME_PAUSE_OVER: row(
-    'the tasks of the volume {name} may be stopped for {limit}, and that was too short',
+    'the operation on the volume {name} exceeded the maximum pause of {limit}',
     'DEADLINE_EXCEEDED',
   ),
   VOLUME_JOB_RUNS: row(
@@ -25,13 +25,13 @@ export const volumes = {
     'ABORTED',
   ),
   VOLUME_NO_COPY: row('{node} has no volume {name}. "swarm volume ls" shows the copies', 'NOT_FOUND'),
-  VOLUME_TAKEN: row('{node} has separate data in a volume {name}, as {id}', 'FAILED_PRECONDITION'),
+  VOLUME_TAKEN: row('{node} already has a different volume named {name} (ID {id})', 'FAILED_PRECONDITION'),
   VOLUME_NEEDED: row(
     'the volume {name} on {node} {why}. To delete its data anyway, use --force',
     'FAILED_PRECONDITION',
   ),
   VOLUME_UNBOUND: row(
-    'no task is bound to one copy of the volume {name}, so there is none to choose: each uses what its node has',
+    'there is no copy of the volume {name} to choose: each task uses the one on its own node',
     'FAILED_PRECONDITION',
   ),
   VOLUME_MISSING: row(
@@ -39,7 +39,7 @@ export const volumes = {
     'FAILED_PRECONDITION',
   ),
   VOLUME_EMPTY: row(
-    'the volume {name} on {node} is empty. Put its data there first, or start without it by "swarm volume use --empty {ref}"',
+    'the volume {name} on {node} is empty. Put its data there first, or start without data with "swarm volume use --empty {ref}"',
     'FAILED_PRECONDITION',
   ),
   VOLUME_DIFFERS: row(

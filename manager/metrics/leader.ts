@@ -35,12 +35,12 @@ export const LEADER_METRICS: Reading<Leading>[] = [
   ),
   ofJobs(
     'swarm_job_last_failed',
-    'Whether its last run that has ended failed',
+    "Whether a job's last finished run failed",
     (past) => past?.last.outcome === 'failed',
   ),
   ofJobs(
     'swarm_job_last_duration_seconds',
-    'The duration of that run',
+    "The duration of a job's last finished run",
     (past) => past && Math.max(0, past.last.ended - past.last.began) / 1000,
   ),
   gauge(
@@ -57,7 +57,7 @@ export const LEADER_METRICS: Reading<Leading>[] = [
   gauge('swarm_alert_channel_failing', CHANNEL, 'Whether the last attempt to reach a channel has failed', ({ view }) =>
     channels(view).map(({ labels, status }) => [labels, status.failure !== '' || status.stopped]),
   ),
-  counter('swarm_alert_messages_lost_total', CHANNEL, 'Messages to it that were given up', ({ view }) =>
+  counter('swarm_alert_messages_lost_total', CHANNEL, 'Undelivered messages that were dropped', ({ view }) =>
     channels(view).map(({ labels, status }) => [labels, status.lost]),
   ),
   gauge('swarm_alert_messages_waiting', [], 'The number of messages that not all channels have got yet', ({ view }) =>

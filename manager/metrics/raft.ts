@@ -27,10 +27,10 @@ export const RAFT_METRICS: Reading<RaftFacts>[] = [
     ({ failedProposals }) => only(failedProposals),
   ),
   counter('swarm_raft_snapshots_total', [], 'Snapshots that it has taken', (raft) => only(raft.compaction.count)),
-  gauge('swarm_raft_snapshot_size_bytes', [], 'The size of the last one, or of the one that it started with', (raft) =>
+  gauge('swarm_raft_snapshot_size_bytes', [], 'The size of the latest raft snapshot', (raft) =>
     only(raft.compaction.bytes),
   ),
-  counter('swarm_raft_snapshot_seconds_total', [], 'The time that it took to make and store them', (raft) =>
+  counter('swarm_raft_snapshot_seconds_total', [], 'Time spent creating and storing raft snapshots', (raft) =>
     only(raft.compaction.took / 1000),
   ),
 ];

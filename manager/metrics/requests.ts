@@ -38,7 +38,7 @@ export const REQUEST_METRICS: Reading<Source>[] = [
   total('swarm_service_requests_total', 'Requests to the routes of a service', ({ requests }) => requests),
   total(
     'swarm_service_request_errors_total',
-    'Those with an answer from 500 to 599, of a task or of the proxy',
+    'Requests with a 5xx response from a task or the proxy',
     ({ errors }) => errors,
   ),
   gauge(

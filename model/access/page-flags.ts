@@ -18,7 +18,7 @@ export const PAGE_FLAGS = {
   uiName: {
     flag: '--ui-name',
     value: 'list',
-    says: "names and addresses that browsers use for the web UI, separated by commas. Links get the first. The host's own need no mention",
+    says: "names and addresses that browsers use for the web UI, separated by commas. Sign-in links use the first. The host's own are always included",
   },
   uiCert: {
     flag: '--ui-cert',

@@ -348,7 +348,7 @@ test('while an old task stops to make room for its successor, the progress says 
   world
     .task('old', 1, 'running', { version: 5, desired: 'shutdown', err })
     .task('new', 1, 'pending', { err: 'no room' });
-  assert.deepEqual(slotErrors(world.verdict), ['the old task stops first: there is no place for both']);
+  assert.deepEqual(slotErrors(world.verdict), ['the old task stops first: no node has room for both']);
   world.task('old', 1, 'shutdown', { version: 5, desired: 'shutdown', err }).task('new', 1, 'starting');
   assert.deepEqual(slotErrors(world.verdict), []);
 });

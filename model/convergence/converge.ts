@@ -119,7 +119,7 @@ interface Slot {
 
 const stateOf = (slot: Slot | undefined): TaskState => (slot ? apparentState(slot.best) : 'new');
 
-const NO_ROOM_FOR_BOTH = 'the old task stops first: there is no place for both';
+const NO_ROOM_FOR_BOTH = 'the old task stops first: no node has room for both';
 const isStoppedFirst = ({ status }: Task): boolean =>
   taskReason(status) === 'stopped_first' && !isTerminal(status.state);
 

@@ -56,7 +56,7 @@ function findUnplacedSuccessor({ service, slots }: ServiceState, facts: Facts): 
   if (!first) return undefined;
   const title = `the update of ${service.spec.name} cannot finish`;
   const why = hasNoPlace(first)
-    ? `a new task has no place: ${cut(first.status.err, REASON_BYTES_MAX)}`
+    ? `a new task cannot be scheduled: ${cut(first.status.err, REASON_BYTES_MAX)}`
     : 'a new task cannot run on the node with its data';
   return {
     title,

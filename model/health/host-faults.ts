@@ -14,7 +14,7 @@ const TITLES: Record<Exclude<FaultCode, 'degraded'>, (node: string) => string> =
   firewall_refused: (node) => `the firewall of node ${node} refuses the rules of swarmd`,
   network_failed: (node) => `node ${node} cannot set up its networks`,
   daemon_failing: (node) => `a part of swarmd keeps failing on node ${node}`,
-  host_check_failed: (node) => `the host of node ${node} lacks something`,
+  host_check_failed: (node) => `node ${node} fails a host check`,
 };
 const NOTES_MAX = 5;
 

@@ -15,7 +15,7 @@ import { wasLostWith } from './slots.js';
 /** Nodes renew their certificates before this part of the lifetime is left (node/identity/renewal.ts). */
 const CERTIFICATE_LEFT = 0.1;
 const NAMED_MAX = 8;
-const KEEPS_TRAFFIC = '. Its host answers, so services with no other task still reach theirs there';
+const KEEPS_TRAFFIC = '. Its host answers, so services with no other task still send traffic there';
 
 /** Whether a user has taken the node out of service. Managers are often drained for good, and still needed. */
 export const isExcused = ({ spec, status, manager_status }: Node): boolean =>

@@ -17,7 +17,7 @@ import { hasFailed, type ServiceState } from './slots.js';
 import { failureOf, seeWhy } from './tasks.js';
 import { fartherBack, isInForce, stackWayBack, withWayBack } from './way-back.js';
 
-const NOT_IN_FORCE = 'The change that failed is not in force';
+const NOT_IN_FORCE = 'The failed change is not in effect';
 
 export function updatePaused({ service }: ServiceState, facts: Facts): Finding | undefined {
   const { spec, update_status: status } = service;

@@ -6,7 +6,7 @@ import { formatSpan } from '../../lib/format.js';
 export const SKEW_MAX: Millis = 2 * 60_000;
 
 export const SET_CLOCK =
-  'Correct the wrong clock, as with "timedatectl set-ntp true". Nodes then renew their certificates and reconnect by themselves';
+  'Correct the wrong clock, for example with "timedatectl set-ntp true". Nodes then renew their certificates and reconnect by themselves';
 
 export interface Reading {
   host: string;

@@ -50,7 +50,7 @@ export async function readFileset<Result>(
   const input = new Input(piped(packed, createGunzip({ chunkSize: 128 * 1024 })));
   try {
     const text = await input.line();
-    if (digestOf(text) !== digest) throw damaged('their digest is another one');
+    if (digestOf(text) !== digest) throw damaged('their digest does not match');
     const manifest = parseManifest(text);
     return await use({ manifest, files: filesOf(manifest, input) });
   } finally {
@@ -71,7 +71,7 @@ async function* filesOf(manifest: Manifest, input: Input): Fileset['files'] {
     yield { path, entry, content };
     await drain(content);
   }
-  if ((await input.take(1)).length > 0) throw damaged('they have more content than their list');
+  if ((await input.take(1)).length > 0) throw damaged('they have more content than their manifest lists');
 }
 
 async function* checked(path: string, { size, hash }: FileEntry, input: Input): AsyncGenerator<Buffer> {
@@ -83,7 +83,7 @@ async function* checked(path: string, { size, hash }: FileEntry, input: Input): 
     found.update(piece);
     yield piece;
   }
-  if (found.digest('hex') !== hash) throw damaged(`${path} has other content than their list says`);
+  if (found.digest('hex') !== hash) throw damaged(`${path} does not match its checksum`);
 }
 
 async function drain(content: Bytes): Promise<void> {
@@ -117,7 +117,7 @@ class Input {
       length += piece.length;
       if (end >= 0) return Buffer.concat(parts).toString('utf8', 0, length - 1);
     }
-    throw damaged('their list has no end');
+    throw damaged('their manifest is truncated or too long');
   }
   async close(): Promise<void> {
     await this.#pieces.return?.();

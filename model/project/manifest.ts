@@ -90,13 +90,13 @@ export function parseManifest(text: string): Manifest {
   for (const row of rows) {
     const [path, ...rest] = Array.isArray(row) ? (row as unknown[]) : [];
     const entry = entryOf(rest);
-    if (typeof path !== 'string' || !entry || manifest.has(path)) throw damaged('their list has an invalid entry');
+    if (typeof path !== 'string' || !entry || manifest.has(path)) throw damaged('their manifest has an invalid entry');
     const isPlaced = path === '' ? entry.kind === 'folder' : manifest.get(parentOf(path))?.kind === 'folder';
     if (!isPlaced || (path !== '' && !isRelativePath(path))) throw damaged(`${JSON.stringify(path)} is in no folder`);
     if (entry.kind === 'file') bytes += entry.size;
     manifest.set(path, entry);
   }
-  if (manifest.size === 0) throw damaged('their list is empty');
+  if (manifest.size === 0) throw damaged('their manifest is empty');
   if (bytes > limits.fileset_bytes_max) throw damaged('they are too large');
   return manifest;
 }
@@ -109,9 +109,9 @@ function rowsOf(text: string): unknown[] {
   try {
     rows = JSON.parse(text);
   } catch (cause) {
-    throw swarmError('FILESET_DAMAGED', { why: 'their list is no JSON' }, { cause });
+    throw swarmError('FILESET_DAMAGED', { why: 'their manifest is not valid JSON' }, { cause });
   }
-  if (!Array.isArray(rows) || rows.length > limits.fileset_entries_max) throw damaged('their list is too long');
+  if (!Array.isArray(rows) || rows.length > limits.fileset_entries_max) throw damaged('their manifest is too long');
   return rows;
 }
 

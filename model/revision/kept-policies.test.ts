@@ -15,12 +15,12 @@ test('kept policies: each key that differs is named once', () => {
   assert.deepEqual(
     told({ volumes: [{ source: 'db', on_loss: 'wait' }], stack_backup: { target: 's3' } }, backup('s3')),
     [
-      'a rollback keeps the present x-backup of volume db',
+      'a rollback keeps the current x-backup of volume db',
       'a rollback does not bring back x-on-loss of volume db',
       'a rollback does not bring back x-backup of the stack',
     ],
   );
-  assert.deepEqual(told(backup('s3'), backup('sftp')), ['a rollback keeps the present x-backup of volume db']);
+  assert.deepEqual(told(backup('s3'), backup('sftp')), ['a rollback keeps the current x-backup of volume db']);
 });
 
 test('kept policies: no warning for the same policy, or for a policy that returns with its mount or its service', () => {

@@ -37,5 +37,5 @@ const isSet = (value: unknown): boolean => Boolean(value) && value !== 'inherit'
 function warning(key: string, earlier: unknown, live: unknown): string[] {
   if (!isSet(live))
     return isSet(earlier) ? [`a rollback does not bring back ${key}. Deploy a stack file that has the key`] : [];
-  return sameMessage([earlier], [live]) ? [] : [`a rollback keeps the present ${key}. Only a deploy changes the key`];
+  return sameMessage([earlier], [live]) ? [] : [`a rollback keeps the current ${key}. Only a deploy changes the key`];
 }

@@ -31,7 +31,9 @@ export function hostProblem(host: string): string | undefined {
   if (!labels.every((label) => LABEL.test(label)))
     return 'a host name has parts of up to 63 letters, digits and inner "-", with one dot between two parts';
   const isNumeric = /^\d+$/.test(labels.at(-1) ?? '');
-  return isNumeric && parseAddress(host)?.family !== 4 ? `${host} is no host name, and no IPv4 address` : undefined;
+  return isNumeric && parseAddress(host)?.family !== 4
+    ? `${host} is neither a host name nor an IPv4 address`
+    : undefined;
 }
 
 function pathProblem(path: string): string | undefined {
@@ -111,7 +113,7 @@ function rulesProblem(route: Route): string | undefined {
   const isInRange = rate && rate.requests >= 1 && rate.requests <= limits.route_rate_max;
   if (rate && !(isInRange && Object.values<number>(RATE_UNITS).includes(rate.seconds))) return RATE_FORM;
   if (allow.length > limits.route_networks_max) return `"allow" has at most ${limits.route_networks_max} networks`;
-  return allow.every(isNormalNetwork) ? undefined : '"allow" has networks such as 10.1.0.0/16';
+  return allow.every(isNormalNetwork) ? undefined : '"allow" must list networks such as 10.1.0.0/16';
 }
 
 function isNormalNetwork(text: string): boolean {

@@ -22,7 +22,7 @@ test('route rules: a rule that is empty or unclear is refused', () => {
     ['allow=', /"allow" is empty/],
     ['users= ', /"users" is empty/],
     ['rate=', /"rate" is empty/],
-    ['allow=office', /"office" is no address/],
+    ['allow=office', /"office" is neither an address/],
     ['allow=10.0.0.5/8', /leave out "\/8", or write 10\.0\.0\.0\/8/],
     ['allow=10.0.0.0/8,strip', /write "strip=true"/],
     ['users=alice:hunter2', /"users" is the name of a secret/],

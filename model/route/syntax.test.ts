@@ -61,7 +61,7 @@ test('routes: a refusal says what to write', () => {
     'a*.example.com:80': /whole first part/,
     '[::1]:80': /IPv6/,
     '10.0.0.1:80': /an address cannot have HTTPS/,
-    '10.0.0.256:80': /no IPv4 address/,
+    '10.0.0.256:80': /nor an IPv4 address/,
     'a..example:80': /one dot/,
     'a.example:80/x/../y': /no part "\."/,
     'a.example:80/.well-known/acme-challenge/x': /needs this path/,

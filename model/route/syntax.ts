@@ -167,7 +167,7 @@ function normalNetworks(written: readonly string[], refuse: (why: string) => nev
     const address = parseAddress(word);
     const cidr =
       parseCidr(address ? `${word}/${bitsOf(address.family)}` : word) ??
-      refuse(`"${word}" is no address, and no network such as 10.1.0.0/16`);
+      refuse(`"${word}" is neither an address nor a network such as 10.1.0.0/16`);
     const block = blockOf(cidr);
     return block.base === cidr.address.value
       ? formatBlock(block)

@@ -58,7 +58,7 @@ export function lex(source: string, only?: readonly number[]): Piece[] {
     if (!comment && read.tokens.length === 0) throw new TemplateFault(open, 'missing value for command');
     count += read.tokens.length;
     if (count > limits.template_tokens_max) {
-      throw new TemplateFault(open, `more than ${limits.template_tokens_max} words and signs in its actions`);
+      throw new TemplateFault(open, `more than ${limits.template_tokens_max} tokens in its actions`);
     }
     if (!comment) pieces.push({ kind: 'action', at: open, tokens: read.tokens });
     const [mark = '', trim] = closeAt(source, read.end) ?? [];
@@ -98,7 +98,7 @@ function tokens(source: string, from: number): { tokens: Placed[]; end: number }
       })();
       found.push({ ...token, at, spaced });
       if (found.length > limits.template_action_tokens_max) {
-        throw new TemplateFault(at, `more than ${limits.template_action_tokens_max} words and signs in one action`);
+        throw new TemplateFault(at, `more than ${limits.template_action_tokens_max} tokens in one action`);
       }
     }
     spaced = space !== undefined;

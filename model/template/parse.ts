@@ -128,7 +128,7 @@ class Parser {
       if (!first) throw new TemplateFault(rest[0]?.at ?? at, 'missing value for command');
       if (second && first.kind !== 'function') throw new TemplateFault(second.at, 'only a function takes arguments');
       if (commands.length > 0 && first.kind !== 'function') {
-        throw new TemplateFault(first.at, 'only a function can stand behind a |');
+        throw new TemplateFault(first.at, 'only a function can follow a |');
       }
       commands.push(operands);
       if (!isSign(rest[0], '|')) break;

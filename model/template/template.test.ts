@@ -124,8 +124,8 @@ test('template: one that would take too long to parse is refused', () => {
     }
     return 'accepted';
   };
-  assert.match(refusal(`{{${'.Service'.repeat(2000)}}}`), /more than 1000 words and signs in one action$/);
-  assert.match(refusal('{{1}}'.repeat(60_000)), /more than 50000 words and signs in its actions$/);
+  assert.match(refusal(`{{${'.Service'.repeat(2000)}}}`), /more than 1000 tokens in one action$/);
+  assert.match(refusal('{{1}}'.repeat(60_000)), /more than 50000 tokens in its actions$/);
   assert.equal(refusal('{{1}}'.repeat(50_000)), 'accepted');
 });
 

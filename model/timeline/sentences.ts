@@ -77,7 +77,7 @@ const SENTENCES: Readonly<Record<EntryType, Sentence>> = {
       ? `${fact(e, 'automatic') ? `the managers rolled back ${thing(e)} automatically` : did(e, 'rolled back')}${restored(e)} (now revision ${e.deploy})`
       : `${did(e, 'deployed')} (${titleOf({ number: e.deploy, name: fact(e, 'name') })})`,
   'deploy.succeeded': (e) =>
-    fact(e, 'automatic') ? `${deploy(e)} completed: the change that failed is not in force` : `${deploy(e)} succeeded`,
+    fact(e, 'automatic') ? `${deploy(e)} completed: the failed change is not in effect` : `${deploy(e)} succeeded`,
   'deploy.failed': (e) => `${deploy(e)} ${fact(e, 'faulty') ? 'is faulty' : 'failed'}${why(e)}`,
   'deploy.superseded': (e) => `${deploy(e)} was superseded${why(e)}`,
 
@@ -174,7 +174,7 @@ const SENTENCES: Readonly<Record<EntryType, Sentence>> = {
     ]
       .filter(Boolean)
       .join(', and ')}`,
-  'dns_zone.failed': (e) => `the records of ${name(e)} cannot be kept${why(e)}`,
+  'dns_zone.failed': (e) => `the records of ${name(e)} cannot be updated${why(e)}`,
   'issuer.failed': (e) => `no certificate could be ordered from ${name(e)}${why(e)}`,
 
   touched: (e) => did(e, 'written'),

@@ -29,7 +29,7 @@ const KINDS = {
       (is_unlimited ? `, and then "swarm service update --force ${service}" to give them a limit` : ''),
   },
   other_logs: {
-    name: () => 'the logs of containers that are no tasks',
+    name: () => 'the logs of standalone containers',
     remedy: () => 'Find those containers with "docker ps --all" on that host, and create them again with a log limit',
   },
   kept_logs: {
@@ -51,7 +51,7 @@ const KINDS = {
     remedy: ({ name }) => `Use "swarm exec ${name} sh" to delete them, and give such files a volume`,
   },
   build_cache: {
-    name: () => 'the cache of builds',
+    name: () => 'the build cache',
     remedy: () => 'Use "docker builder prune" on that host',
   },
   other_files: {

@@ -70,7 +70,7 @@ export function findHidingVariables({ image, command, args, env }: ContainerText
 }
 
 export const adviseOnSealed = (stack: string, names: readonly string[]): string =>
-  `If it is no password, use "swarm stack env set --plain ${stack} ${names.map((name) => `${name}=VALUE`).join(' ')}", and deploy`;
+  `If it is not a password, use "swarm stack env set --plain ${stack} ${names.map((name) => `${name}=VALUE`).join(' ')}", and deploy`;
 
 export const describeSealed = (names: readonly string[]): string =>
   `${names.join(' and ')} ${names.length === 1 ? 'is' : 'are'} sealed`;

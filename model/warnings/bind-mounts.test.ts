@@ -11,7 +11,7 @@ const PINNED = { on: 'node.hostname==h1' };
 test('a service that can change its node is warned once of a folder that it writes to', async () => {
   assert.equal(
     await warnings(db([folder])),
-    'db: its tasks can run on several nodes, and each uses the /srv/db of its own host. For one body of data, ' +
+    'db: its tasks can run on several nodes, and each uses the /srv/db of its own host. For a single copy of the data, ' +
       'use a named volume, or keep the service on one node with "swarm service update --constraint-add node.hostname==NODE db". ' +
       'If all nodes have the same files there, give it the label swarm.shared-paths=/srv/db',
   );

@@ -98,7 +98,7 @@ function roamingWarnings({ spec, before }: Change, facts: Facts): string[] {
       : `"${constraint}" under deploy.placement.constraints`;
   return [
     `${spec.name}: its tasks can run on several nodes, and each uses the ${someOf(folders)} of its own host. ` +
-      `For one body of data, use a named volume, or keep the service on one node with ${how}. ` +
+      `For a single copy of the data, use a named volume, or keep the service on one node with ${how}. ` +
       `If all nodes have the same files there, give it the label ${SHARED_PATHS_LABEL}=${folders.join(',')}`,
   ];
 }

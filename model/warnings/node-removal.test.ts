@@ -15,7 +15,7 @@ test('the advice names a newer copy on a ready node before a backup, and says th
     'the volume data has its data on h1. Without that node, its tasks wait. To end the wait, go on with the copy ' +
       'on h2 (the data of 2026-01-02T00:00:00Z) by "swarm volume use data h2", or restore the data of 2026-01-01T00:00:00Z with "swarm volume restore data", or start ' +
       'without the data by "swarm volume use --empty data"',
-    'removing h1 deletes no data. If its host joins again, the swarm finds the data, and "swarm volume use VOLUME h1" goes on with it',
+    'removing h1 deletes no data. If its host joins again, the swarm finds the data, and "swarm volume use VOLUME h1" continues with it',
   ]);
 });
 

@@ -33,7 +33,7 @@ export function removalWarnings(
     }),
     ...(others.length > 0 ? [`without ${name}, the swarm forgets these volumes there: ${others.join(', ')}`] : []),
     `removing ${name} deletes no data. If its host joins again, the swarm finds the data, and ` +
-      `"swarm volume use VOLUME ${shellQuote(name)}" goes on with it`,
+      `"swarm volume use VOLUME ${shellQuote(name)}" continues with it`,
   ];
 }
 

@@ -33,7 +33,7 @@ test('placement warnings: an update that only spreads the tasks differently move
         placement: { max_replicas, preferences: label === '' ? [] : [{ spread: { spread_descriptor: label } }] },
       },
     });
-  const why = 'web: tasks that run already stay on their nodes. To move them, use "swarm service rebalance web"';
+  const why = 'web: running tasks stay on their nodes. To move them, use "swarm service rebalance web"';
   assert.deepEqual(stayingWarnings(spec(2), spec(0)), [why]);
   assert.deepEqual(stayingWarnings(spec(1), spec(2)), [why]);
   assert.deepEqual(stayingWarnings(spec(0, 'node.labels.zone'), spec(0)), [why]);

@@ -44,7 +44,7 @@ export function stayingWarnings(spec: ServiceSpec, before: ServiceSpec): string[
     { ...meaningOf(before.task_template), placement: null },
   );
   if (restarts) return [];
-  return [`${name}: tasks that run already stay on their nodes. To move them, use "swarm service rebalance ${name}"`];
+  return [`${name}: running tasks stay on their nodes. To move them, use "swarm service rebalance ${name}"`];
 }
 
 const rulesOf = ({ placement }: TaskSpec) => ({

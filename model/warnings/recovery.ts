@@ -10,8 +10,8 @@ export function recoveryWarnings({ cluster, volumes }: VolumeRecords): string[] 
   const names = (some: readonly Volume[]): string => someOf([...new Set(some.map(({ name }) => name))].sort());
   const hasty = filled.filter((volume) => onLossOf(volume, cluster) === 'empty');
   return [
-    `any node may have newer data of these volumes: ${names(filled)}. So their tasks that must start wait until every ` +
-      'node has said what it has. "swarm status" names the nodes that have not. If one is gone for good, ' +
+    `any node may have newer data of these volumes: ${names(filled)}. So new tasks that use them wait until every ` +
+      'node has reported its copies. "swarm status" names the nodes that have not. If one is gone for good, ' +
       '"swarm node rm --force NODE" ends the wait' +
       (hasty.length > 0 ? `. With on-loss "empty", tasks do not wait for nodes that are down: ${names(hasty)}` : ''),
   ];

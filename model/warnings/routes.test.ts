@@ -35,7 +35,10 @@ test('route warnings: the first route restarts tasks, opens a way out, and bypas
       call,
     });
   };
-  assert.match((await warnings('', {})).join('\n'), /^web: .*restarts its tasks.*\n.*a way out\n.*in plain text.*$/);
+  assert.match(
+    (await warnings('', {})).join('\n'),
+    /^web: .*restarts its tasks.*\n.*outbound access\n.*in plain text.*$/,
+  );
   assert.equal((await warnings('', { driver_config })).length, 2);
   assert.deepEqual(await warnings('b:80', {}), []);
 });

@@ -55,7 +55,7 @@ export async function routedNetworkWarnings(
     const isClosed = own.length > 0 && own.every((network) => network.spec.internal);
     return [
       ...(before && joins ? ['its first route restarts its tasks, since they must join the ingress network'] : []),
-      ...(isClosed && joins ? ['its networks are internal, but a route gives its tasks a way out'] : []),
+      ...(isClosed && joins ? ['its networks are internal, but a route gives its tasks outbound access'] : []),
       ...(isPlain && own.some(isEncrypted) ? [PLAIN_TEXT] : []),
     ].map((text) => `${spec.name}: ${text}`);
   });

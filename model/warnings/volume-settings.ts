@@ -33,7 +33,7 @@ function whyUnbound(spec: ServiceSpec, source: string): string | undefined {
 }
 
 const bySlot = (source: string): string =>
-  `To give each replica data that it stays with, name the volume "${source}-{{.Task.Slot}}"`;
+  `To give each replica its own persistent data, name the volume "${source}-{{.Task.Slot}}"`;
 
 function methodWarnings(spec: ServiceSpec, { source, backup }: VolumePolicy): string[] {
   if (!backup || (backup.service !== '' && backup.service !== spec.name)) return []; // that service gets the warnings

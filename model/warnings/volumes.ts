@@ -102,7 +102,7 @@ function separateDataWarnings(
     const others = [...stored, ...coming];
     if (others.length === 0 || !others.every(({ ids }) => isApart(ids))) return [];
     return [
-      `${spec.name}: its volume ${name} has other data than that of ${someOf(others.map(({ user }) => user))}, since their constraints keep them on different nodes`,
+      `${spec.name}: its volume ${name} is a separate copy from that of ${someOf(others.map(({ user }) => user))}, since their constraints keep them on different nodes`,
     ];
   });
 }

@@ -36,7 +36,7 @@ export class AddressRestarter implements Part {
     this.#restarting = membership
       .change('a new address', () => membership.restart(member, 'restart'))
       .catch((error: unknown) =>
-        dependencies.log.error({ reason: messageOf(error) }, 'cannot go on at the new address of this host'),
+        dependencies.log.error({ reason: messageOf(error) }, 'cannot restart with the new address of this host'),
       );
   }
 }

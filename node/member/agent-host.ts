@@ -108,7 +108,7 @@ export class AgentHost implements Part, AgentOwner {
     const { absence, isCutOff } = this.agent;
     if (absence === '') return this.#notice;
     const hint = isCutOff
-      ? '. Check that the managers run. If they have other addresses now, run here the command that "swarm join-token worker" prints on one of them'
+      ? '. Check that the managers run. If their addresses have changed, run "swarm join-token worker" on one of them, and run the printed command here'
       : '';
     return `this node is not connected to a manager: ${absence}${hint}`;
   }

@@ -118,7 +118,7 @@ export class Membership implements Part {
       await saveNodeState(dependencies.stateDir, state).catch((error: unknown) =>
         dependencies.log.error(
           { reason: messageOf(error) },
-          'cannot save where this host is now: its next start finds it out again',
+          'cannot save the new address of this host: the next start detects it again',
         ),
       );
     }

@@ -196,7 +196,7 @@ const FAILED: Record<Exclude<RoleStep, 'rest'>, string> = {
   renew: 'cannot get a certificate for the new role yet',
   appoint: 'cannot record that this node is a manager',
   open: 'the manager does not run yet',
-  suspend: 'cannot close the manager that has halted yet',
-  retire: 'cannot end the manager yet',
+  suspend: 'cannot close the halted manager yet',
+  retire: 'cannot stop the manager yet',
   wipe: 'cannot remove the raft folder yet',
 };

@@ -26,18 +26,20 @@ export const DAEMON_METRICS: Reading<Daemon>[] = [
   ),
   gauge('swarm_build_info', ['version'], 'The version of swarmd', ({ version }) => [[{ version }, 1]]),
   // The library's own set has names that promtool refuses, and a monitor that cannot be stopped.
-  counter('process_cpu_seconds_total', [], 'Its processor time', () => {
+  counter('process_cpu_seconds_total', [], 'CPU time of swarmd', () => {
     const { user, system } = process.cpuUsage();
     return only((user + system) / 1e6);
   }),
-  gauge('process_resident_memory_bytes', [], 'Its memory', () => only(residentMemory())),
-  gauge('process_start_time_seconds', [], 'When it started', () => only(Math.round(performance.timeOrigin / 1000))),
-  gauge('nodejs_heap_size_used_bytes', [], 'The memory of its objects', () => only(getHeapStatistics().used_heap_size)),
+  gauge('process_resident_memory_bytes', [], 'Resident memory of swarmd', () => only(residentMemory())),
+  gauge('process_start_time_seconds', [], 'Start time of swarmd', () =>
+    only(Math.round(performance.timeOrigin / 1000)),
+  ),
+  gauge('nodejs_heap_size_used_bytes', [], 'JavaScript heap in use', () => only(getHeapStatistics().used_heap_size)),
 ];
 
 export const LOOP_DELAY = histogram(
   'swarm_event_loop_delay_seconds',
-  `How late a timer fires that it sets every ${TIMER} ms`,
+  `Event loop delay, sampled every ${TIMER} ms`,
   [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5],
 );
 

@@ -93,7 +93,7 @@ export async function refreshCopies(stateDir: string, log: Log): Promise<void> {
 /** Removes access for other users, which a copy of the folder may have granted. */
 async function shut(path: string, text: string, mode: number, log: Log): Promise<void> {
   if (!(await isExposed(path, mode))) return;
-  log.warn({ path }, 'other users could read or change this file, as after a copy: it is for its owner alone again');
+  log.warn({ path }, 'other users could access this file, possibly after a copy: restricted it to its owner');
   await writeFileDurably(path, text, mode).catch((error: unknown) =>
     log.warn({ path, reason: messageOf(error) }, 'cannot write the file again'),
   );

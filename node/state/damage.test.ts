@@ -66,7 +66,7 @@ test('damage: an old copy of the key file does not overwrite its good second cop
   const id = /"id":"(\w+)"/.exec(good)?.[1] ?? '';
   await writeFile(keys, good.replace(id, id === '00000000' ? '00000001' : '00000000')); // as before a rotation
   await host.start();
-  assert.match((await host.status()).error, /^This host is a node of a swarm, but cannot go on/);
+  assert.match((await host.status()).error, /^This host belongs to a swarm, but cannot run as a node/);
   await host.stop();
   assert.equal(await readFile(copy, 'utf8'), good);
   await cp(copy, keys);

@@ -114,7 +114,7 @@ export async function wipeRaft(stateDir: string): Promise<void> {
 /** Removes the keys of an ended term as a manager. Their copy may restore them, and the next term cannot open them. */
 export async function dropKeys(stateDir: string, log: Log): Promise<void> {
   await removeWithCopy(stateDir, KEY_FILE).catch((error: unknown) =>
-    log.warn({ reason: messageOf(error) }, 'cannot remove the keys of a manager that is none any more'),
+    log.warn({ reason: messageOf(error) }, 'cannot remove the keys of a former manager'),
   );
 }
 

@@ -77,7 +77,7 @@ test('listener: a connection without any data is not reported; a failed handshak
   await ended;
   assert.equal(told.length, 2);
   assert.equal(told[0], `${plain} its TLS handshake failed: http request`);
-  assert.match(told[1] ?? '', new RegExp(`^${wary} it ended during the TLS handshake`));
+  assert.match(told[1] ?? '', new RegExp(`^${wary} it closed during the TLS handshake`));
 });
 
 test('listener: clients that gave up while they waited in the kernel cost no handshake, unless they are urgent', async (t) => {

@@ -93,7 +93,7 @@ export async function listenTls(
     socket.once('close', () => {
       // A client that sends nothing has only checked whether a server listens.
       if (!waiting.delete(peer) || socket.bytesRead === 0) return;
-      onBroken(peer, 'it ended during the TLS handshake. The other side gave up, or does not trust this swarm');
+      onBroken(peer, 'it closed during the TLS handshake. The other side gave up, or does not trust this swarm');
     });
     if (isUrgent(socket.remoteAddress ?? '')) begin(socket);
     else queue.add(socket);

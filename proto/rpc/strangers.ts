@@ -65,7 +65,7 @@ export class SeldomLog {
     const now = this.#clock.monotonic();
     if (now - this.#begun >= PERIOD) {
       const left = this.#lines - limits.stranger_log_lines_max;
-      if (left > 0) this.#log.info({ count: left }, 'more connections of strangers were refused, or failed');
+      if (left > 0) this.#log.info({ count: left }, 'more anonymous connections were refused, or failed');
       this.#begun = now;
       this.#lines = 0;
     }

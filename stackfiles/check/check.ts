@@ -164,7 +164,7 @@ function checkResources(service: ServiceConfig, { path, at, problem }: Check): v
   const wrong = `${path}.memswap_limit: it limits the memory and the swap together: `;
   if (!memory) problem('VALUE', at('memswap_limit'), `${wrong}limit the memory too, with "mem_limit"`);
   else if (memoryAndSwap < memory) {
-    problem('VALUE', at('memswap_limit'), `${wrong}write at least what the limit of the memory is`);
+    problem('VALUE', at('memswap_limit'), `${wrong}it must be at least the memory limit`);
   }
 }
 

@@ -64,7 +64,7 @@ export function checkNetworks(project: Project, { isRefused, at, problem, warn }
     const path = `networks.${key}`;
     const why = 'networks of a stack span its nodes';
     if (driver === 'bridge') {
-      warn(at(`${path}.driver`), `${path}.driver: "bridge" is taken for "overlay": ${why}`);
+      warn(at(`${path}.driver`), `${path}.driver: "bridge" is treated as "overlay": ${why}`);
     } else if (driver !== 'overlay') {
       const message = `${path}.driver: "${driver}" is unsupported: ${why}: only "overlay"`;
       problem('UNSUPPORTED', at(`${path}.driver`), message);

@@ -64,8 +64,8 @@ test('network_mode: keys that belong to the namespace are refused, or get a warn
 
 test('network_mode: tasks that cannot be paired are refused with the reason', () => {
   const refusals: [app: string, vpn: string, why: RegExp][] = [
-    ['scale: 2', '', /both need as many, and not 2 and 1$/],
-    ['', 'deploy: {replicas: 3}', /both need as many, and not 1 and 3$/],
+    ['scale: 2', '', /both need the same replica count, not 2 and 1$/],
+    ['', 'deploy: {replicas: 3}', /both need the same replica count, not 1 and 3$/],
     ['', 'deploy: {mode: global}', /only if both services are global$/],
     ['', 'deploy: {mode: replicated-job}', /vpn is a job/],
     ['', 'profiles: [vpn]', /its profiles are not active/],

@@ -56,7 +56,7 @@ function whyUnpaired(member: ServiceConfig, owner: ServiceConfig, name: string):
   if (isGlobal(member) !== isGlobal(owner)) return 'tasks are paired by node only if both services are global';
   const [own, theirs] = [replicasOf(member), replicasOf(owner)];
   if (isGlobal(member) || own === theirs || own === 0) return undefined;
-  return `each replica joins the one of ${name} with the same number, so both need as many, and not ${own} and ${theirs}`;
+  return `each replica joins the one of ${name} with the same number, so both need the same replica count, not ${own} and ${theirs}`;
 }
 
 function checkOwnKeys({ services, volumes, source }: Project, key: string, owner: string, report: Report): void {

@@ -52,7 +52,7 @@ test('deploy: memswap_limit includes the memory', () => {
   );
   assert.match(
     refusal(() => load('mem_limit: 2g, memswap_limit: 1g')),
-    /write at least what the limit of the memory is/,
+    /it must be at least the memory limit/,
   );
 });
 

@@ -144,7 +144,7 @@ export function compareOutcomes(before: DeployOutcome, after: DeployOutcome): Ou
         place: `${key} of ${name}`,
         ...(!FILLED_KEY.test(key) && { values }),
       })),
-      ...decisions.map((key) => ({ place: `what the swarm takes for the ${key} of ${name}` })),
+      ...decisions.map((key) => ({ place: `the detected ${key} of ${name}` })),
     ];
   });
   const ofObjects = listKeys(before.objects, after.objects)

@@ -64,7 +64,7 @@ export function conflictWarnings(
     const first = cause === 'irreversible' ? undefined : some.find(({ path }) => !removed.includes(path));
     const command = first && serving.map((spec) => copyCommand(spec, mount, first.path, local(first))).find(Boolean);
     const way = command ? ` To use the project's version, deploy, then run "${command}", and restart the service` : '';
-    return `the project's change of ${someOf(some.map(local), NAMES_MAX)} does not arrive, since ${CAUSES[cause]}.${way}`;
+    return `the project's change of ${someOf(some.map(local), NAMES_MAX)} is not applied, since ${CAUSES[cause]}.${way}`;
   });
   if (unanswered_nodes.length === 0 || before?.digest === mount.digest) return warnings;
   const doubt = `${someOf(unanswered_nodes)} has not answered, so it is unknown whether all changes of ${mount.path} arrive`;

@@ -71,7 +71,7 @@ test('everything that prevents a rollback is named at once', () => {
   const networks = [makeNetwork({ id: 'n1', pending_delete: true })];
   assert.throws(() => lines([target], live, { secrets, networks }), {
     code: 'REVISION_UNRESTORABLE',
-    message: `stack st cannot return to revision 1, and nothing was changed. Choose another revision, or deploy the files of this one:
+    message: `stack st cannot return to revision 1, and nothing was changed. Choose another revision, or deploy its stack files:
   web: secret key has been removed
   web: config site has been removed
   web: network n1 has been removed

@@ -164,7 +164,7 @@ const conditionForm = { ...words(...ownConditions, ...conditions.keys()), shown:
 const condition: Reader<'any' | 'none' | 'on-failure'> = accepting(conditionForm, (node, context) => {
   const meant = node.kind === 'scalar' ? conditions.get(String(node.value)) : undefined;
   if (node.kind !== 'scalar' || meant === undefined) return oneOf(...ownConditions)(node, context);
-  warnAt(node.at, context, `${node.path}: "${String(node.value)}" is taken for "${meant}"`);
+  warnAt(node.at, context, `${node.path}: "${String(node.value)}" is treated as "${meant}"`);
   return oneOf('any', 'none')({ ...node, value: meant }, context);
 });
 

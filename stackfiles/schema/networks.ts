@@ -37,7 +37,7 @@ const alwaysIpv4 = accepting<true>(flag.form, (node, context) => {
 
 const networkKeys = record({
   name: field(text, 'The name in the cluster. Default: `STACK_KEY`, or the key alone if the network is external.'),
-  driver: field(text, '`overlay`, which is the default. `bridge` is taken for `overlay`, with a warning.'),
+  driver: field(text, '`overlay`, which is the default. `bridge` is treated as `overlay`, with a warning.'),
   driver_opts: field(mapOf(textOrNumber), 'Options of the driver, such as `com.docker.network.driver.mtu`.'),
   ipam: field(
     record({

@@ -144,7 +144,12 @@ function definition(keys: Reader<Keys>, known: readonly (typeof sources)[number]
       const given = known.filter((key) => own[key] !== undefined);
       if (external?.external) {
         const [more] = [...given, ...(['labels', 'template_driver'] as const).filter((key) => own[key] !== undefined)];
-        if (more) return invalid(node, context, `"external" and "${more}" exclude each other: it is not ours`);
+        if (more)
+          return invalid(
+            node,
+            context,
+            `"external" and "${more}" exclude each other: the stack does not create an external object`,
+          );
         if (external.name !== undefined && name !== undefined) {
           return invalid(node, context, '"external.name" and "name" exclude each other: use "name"');
         }

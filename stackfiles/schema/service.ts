@@ -91,7 +91,7 @@ function forbidden(instead: string): Field<never> {
   return refuse('FORBIDDEN', 'cannot be used in a stack', instead);
 }
 const inResources = forbidden('set resource limits under deploy.resources');
-const noPart = 'a service is given an amount of CPU, and no share or certain processors: set "cpus"';
+const noPart = 'services support neither CPU shares nor CPU pinning: set "cpus"';
 const tuning = unsupported(
   'services have limits and reservations of CPUs, memory and processes: remove it, and set those (deploy.resources)',
 );

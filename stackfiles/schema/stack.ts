@@ -86,7 +86,12 @@ const volume: Reader<VolumeConfig> = accepting(either(volumeKeys.form, empty), (
     return invalid(node, context, 'a volume with "x-folder" has no driver, and no template in its name');
   if (!outside?.external) return withDevice({ ...(name !== undefined && { name }), ...own }, node, context);
   for (const key of ['driver', 'driver_opts', 'labels'] as const) {
-    if (own[key]) return invalid(node, context, `"external" and "${key}" exclude each other: the volume is not ours`);
+    if (own[key])
+      return invalid(
+        node,
+        context,
+        `"external" and "${key}" exclude each other: the stack does not manage an external volume`,
+      );
   }
   if (outside.name !== undefined && name !== undefined) {
     return invalid(node, context, '"external.name" and "name" exclude each other: use "name"');

@@ -110,7 +110,7 @@ function readValue(source: Source): Value {
   const inside = source.takeQuoted(quote);
   const behind = source.takeLine().trim();
   if (inside === undefined) return { error: `the closing ${quote} is missing` };
-  if (behind !== '' && !behind.startsWith('#')) return { error: `"${behind}" stands behind the closing quote` };
+  if (behind !== '' && !behind.startsWith('#')) return { error: `"${behind}" follows the closing quote` };
   return quote === "'" ? { literal: inside.replaceAll("\\'", "'") } : { template: unescape(inside) };
 }
 

@@ -31,14 +31,14 @@ for (const [text, expected] of lines) {
 
 const broken: [text: string, expected: Record<string, string>, errors: string[]][] = [
   ['A=1\nnot ok\n\nB=2', { A: '1', B: '2' }, ['2: "not ok" is not NAME=value']],
-  ['A=1\nB="open\nC="x', { A: '1' }, ['2: B: "x" stands behind the closing quote']],
+  ['A=1\nB="open\nC="x', { A: '1' }, ['2: B: "x" follows the closing quote']],
   ['B="open\nC=3\nD=\'', { C: '3' }, ['1: B: the closing " is missing', "3: D: the closing ' is missing"]],
   [
     'A=1\nA=${',
     {},
     ['2: A: invalid interpolation format: after ${ a variable name must follow: write $$ for a dollar sign'],
   ],
-  ['A="x" y\nB=1', { B: '1' }, ['1: A: "y" stands behind the closing quote']],
+  ['A="x" y\nB=1', { B: '1' }, ['1: A: "y" follows the closing quote']],
 ];
 for (const [text, expected, errors] of broken) {
   test(`dotenv: leaves out what it cannot read: ${JSON.stringify(text)}`, () => {

@@ -118,12 +118,12 @@ function explain({ pos: [offset], message }: YAMLError, text: string): { offset:
   if (space) {
     return {
       offset: start + space.index,
-      message: `${space.name} stands here, which YAML takes for a letter: write a plain space`,
+      message: `${space.name} is here, which YAML does not treat as white space: write a plain space`,
     };
   }
   const [, before, key] = /^([ \t]*(?:- +)?)([\w.-]+):(?!\/\/)[^\s:]/.exec(line) ?? [];
   if (before !== undefined && key !== undefined) {
-    return { offset: start + before.length, message: `a space must stand between "${key}:" and its value` };
+    return { offset: start + before.length, message: `a space is required between "${key}:" and its value` };
   }
   const [, ahead = '', mark] = /^([ \t]*(?:- +)*(?:[\w.-]+: +)?)([@`]|\*(?=\S*[ \t]+[^\s#]))/.exec(line) ?? [];
   if (mark !== undefined)

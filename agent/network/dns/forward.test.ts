@@ -123,7 +123,7 @@ test('forward: limits the open queries of each client', async (t) => {
   const most = Math.min(limits.name_forwards_per_asker_max, Math.ceil(connectionsMax('nameForwards') / 2));
   const waiting = Array.from({ length: most }, () => ask([211]));
   await mute.until(most);
-  assert.equal(await ask([211]), `too many open questions: ${most} from this container, ${most} in all`);
+  assert.equal(await ask([211]), `too many open DNS queries: ${most} from this container, ${most} in all`);
   assert.equal(await ask([211], queryOf(question('b')), false, 'b'), 'NOERROR');
   forwarder.close();
   await Promise.all(waiting);

@@ -41,7 +41,7 @@ export class Forwarder {
     const own = this.#ofAsker.get(asker) ?? 0;
     const most = connectionsMax('nameForwards');
     if (own >= Math.min(limits.name_forwards_per_asker_max, most / 2) || this.#count >= most)
-      return { err: `too many open questions: ${own} from this container, ${this.#count} in all` };
+      return { err: `too many open DNS queries: ${own} from this container, ${this.#count} in all` };
     this.#count++;
     this.#ofAsker.set(asker, own + 1);
     try {

@@ -10,7 +10,7 @@ export const addCommand: AddCommand = (command, app) => {
       await new Contexts(io.env).use(name);
       io.out(`${name}\n`);
       const stronger = STRONGER.find((variable) => io.env[variable]?.trim());
-      if (stronger) io.err(`Warning: $${stronger} is set, and counts instead. Unset it to use this context.\n`);
+      if (stronger) io.err(`Warning: $${stronger} is set, and takes precedence. Unset it to use this context.\n`);
     }),
   );
 };

@@ -30,7 +30,7 @@ stay. This also allows a name that only the role deploy asks for.`,
 async function take(app: App, name: string, { dryRun, yes }: Options): Promise<void> {
   const { io } = app;
   const planned = await app.cluster.takeDnsName({ name, plan: '' });
-  if (planned.remove.length + planned.add.length === 0) return io.err(`The swarm already keeps ${name}.\n`);
+  if (planned.remove.length + planned.add.length === 0) return io.err(`The swarm already manages ${name}.\n`);
   io.out(takeoverPlan(planned));
   if (dryRun) return;
   if (!yes && !(await confirm(app, `Take over ${name}?`)))
@@ -44,7 +44,7 @@ async function take(app: App, name: string, { dryRun, yes }: Options): Promise<v
     return { isOpen, state, problem: zone?.status.failure || (state === 'failed' ? detail : '') };
   };
   const { isOpen, state, problem } = stateIn(await zonesWhen(app, (listed) => !stateIn(listed).isOpen));
-  if (!isOpen && state === 'kept') return io.err(`The swarm now keeps ${name}.\n`);
+  if (!isOpen && state === 'kept') return io.err(`The swarm now manages ${name}.\n`);
   const why = isOpen
     ? `${problem || 'the provider is slow'}. The leader goes on trying: see "swarm dns ls"`
     : 'its records or its route have changed meanwhile';

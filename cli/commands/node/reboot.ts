@@ -47,7 +47,7 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--dry-run', 'Check the hosts and show the plan, and do not reboot')
     .option(
       '--timeout <duration>',
-      'How long a node may take to get ready for its reboot, and to be well after it',
+      'How long a node may take to get ready for its reboot, and to become healthy afterwards',
       '15m',
     )
     .addHelpText('after', HELP)
@@ -121,7 +121,7 @@ async function interruptibly(
     release();
   }
   const done = steps.filter(({ endsCommand }) => !endsCommand).map(({ node }) => nodeName(node));
-  if (done.length > 0) io.out(`Rebooted, and well again: ${someOf(done)}.\n`);
+  if (done.length > 0) io.out(`Rebooted and healthy: ${someOf(done)}.\n`);
   if (done.length < steps.length) io.out('This host reboots now.\n');
   return exitCodes.done;
 }

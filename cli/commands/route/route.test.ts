@@ -53,7 +53,7 @@ test('route ls: shows each route, and the troubles of proxies only to people', a
 });
 
 test('route ca: prints the root, once there is one', async (t) => {
-  assert.match((await (await start(t)).swarm('route ca')).err, /has signed no certificate/);
+  assert.match((await (await start(t)).swarm('route ca')).err, /has no root CA for sites yet/);
   assert.equal((await (await start(t, { internal_root: 'root' })).swarm('route ca')).out, 'root\n');
 });
 

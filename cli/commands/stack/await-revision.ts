@@ -16,7 +16,7 @@ import { VerdictView } from '../../progress/verdicts.js';
 import { chooseDisplay, type WaitFlags } from '../await-services.js';
 import { showLastLines } from './last-lines.js';
 
-const WATCHING = 'Watching how the routes answer, for a minute at most';
+const WATCHING = 'Checking the responses of the routes, for up to a minute';
 
 /** `deployed`: the specifications that the revision wants, if they are known. */
 export async function awaitRevision(

@@ -22,7 +22,7 @@ export async function deleteBackups(
   io.err(asLines(kept));
   const subject = `the stack ${stack}${cluster_id && ` of the cluster ${cluster_id}`}`;
   if (repositories.length === 0) io.err(asLines([`There are no backups of ${subject} to delete.`]));
-  else if (cluster_id !== '') app.warn(['if that cluster still runs the stack, these are its present backups']);
+  else if (cluster_id !== '') app.warn(['if that cluster still runs the stack, these are its current backups']);
   if (repositories.length === 0 || dryRun) return;
   if (!yes && !(await confirm(app, `Delete these backups of ${subject}? This cannot be undone.`)))
     throw swarmError('DELETION_UNCONFIRMED', {});

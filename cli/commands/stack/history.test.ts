@@ -85,7 +85,7 @@ test('errors name the cause, and nothing is changed', async () => {
     assert.notEqual(code, 0);
     assert.match(err, message);
   };
-  await refused(/has no revision 7\. These are kept: 1, 2/, 'diff', 'shop', '7');
+  await refused(/has no revision 7\. Available revisions: 1, 2/, 'diff', 'shop', '7');
   await refused(/a number from "swarm stack history"/, 'rollback', 'shop', '0');
   await refused(/shop_web: secret k has been removed/, 'rollback', 'shop');
   await refused(/nothing found in stack: shpo/i, 'history', 'shpo');

@@ -18,7 +18,10 @@ test('a deploy says that it watches the routes, and fails or warns if they answe
   await world.pass(120_000);
   const strict = await deploy(file('500'), '--rollback-on-failure');
   assert.deepEqual([strict.code, world.serving], [1, ['web:1']]);
-  assert.match(strict.err, /Watching how the routes answer[^]*has failed: service shop_web answers worse than before/);
+  assert.match(
+    strict.err,
+    /Checking the responses of the routes[^]*has failed: service shop_web answers worse than before/,
+  );
   const { out } = await run('swarm status');
   assert.match(out, /was rolled back/);
   assert.doesNotMatch(out, /critical|requests to shop_web fail/);

@@ -20,7 +20,7 @@ export const addCommand: AddCommand = (command, app) => {
     .addHelpText(
       'after',
       `
-It shows what is wrong, since when, and what to do. Deploys, drains and holds are no problems.
+It shows what is wrong, since when, and what to do. Deploys, drains and holds are not problems.
 The exit code is 0 if the swarm is healthy, and 1 otherwise. A worker knows only about itself.`,
     )
     .action(
@@ -63,7 +63,7 @@ export async function healthOf(app: App): Promise<Health> {
   } catch (error) {
     if (!hasCode(error, 'UNIMPLEMENTED')) throw error;
     const advice = 'Use "swarm restart-daemon" to start the installed version';
-    troubles.push(loneTrouble('daemon_too_old', `swarmd ${local.version} cannot tell whether all is well`, advice));
+    troubles.push(loneTrouble('daemon_too_old', `swarmd ${local.version} cannot report the cluster's health`, advice));
     return alone('Until then, use "swarm node ls" and "swarm service ls"');
   }
 }

@@ -47,7 +47,7 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--dry-run', 'Check the hosts and show the plan, and do not upgrade')
     .option('--backup <file>', 'Where to write the backup (default: a new file in ~/.local/state/swarm/backups)')
     .option('--skip <node>', 'Leave this node as it is', collect)
-    .option('--timeout <duration>', 'How long a node may take to be well after its restart', '1m')
+    .option('--timeout <duration>', 'How long a node may take to become healthy after its restart', '1m')
     .addHelpText('after', HELP)
     .action(app.action<Options>(([file], options) => upgrade(app, file, options)));
 };

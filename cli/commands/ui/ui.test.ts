@@ -64,7 +64,7 @@ test('ui: a link is made, listed and revoked, and wrong requests say what to do'
     ['--role root', /one of view, admin/],
     ['tokn', /Did you mean "swarm ui token"/],
     ['token bob', /--role/],
-    ['token bob --role view', /no manager serves the web UI to a team.*--ui 0\.0\.0\.0:2443/],
+    ['token bob --role view', /no manager serves the web UI over the network.*--ui 0\.0\.0\.0:2443/],
     ['token bob --role view --url http://swarm.test', /with https/],
     [`${token} --expires 0`, /a duration such as/],
     [`${token} --expires 365d`, /1s to 90d/],

@@ -68,7 +68,7 @@ class NodeReboot implements Work {
     const since = clock.monotonic();
     const trouble = await this.#awaitReturn();
     if (trouble !== undefined) throw this.#stopped(trouble, this.#whatFollows(), this.#later);
-    this.#say(`well again after ${formatSpan(clock.monotonic() - since)}`);
+    this.#say(`healthy again after ${formatSpan(clock.monotonic() - since)}`);
   }
 
   /** An earlier run may have given the order. A host whose daemon still answers in its old boot gets it again. */

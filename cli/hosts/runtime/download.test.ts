@@ -60,7 +60,7 @@ test('download: refuses a redirect away from HTTPS, a loop, and a body that brea
   const { get } = await setUp(t);
   assert.match(await get('plain'), /redirects to http:.*, which is not HTTPS/);
   assert.match(await get('loop'), /redirects more than 10 times/);
-  assert.match(await get('cut'), /^cannot take Node.js from/);
+  assert.match(await get('cut'), /^cannot get Node.js from/);
 });
 
 test('download: goes through a proxy, also after a redirect, and only the proxy sees its login', async (t) => {

@@ -66,7 +66,7 @@ class NodeUpgrade implements Work {
         throw stopped(this.#step, `with ${this.#target.build}, ${trouble}`, await this.#undo(view));
       await this.#host.adopt(this.#target.build);
       await this.#host.finish();
-      this.#say(`well with ${this.#target.build}`);
+      this.#say(`healthy with ${this.#target.build}`);
     } catch (error) {
       if (hasCode(error, 'UPGRADE_STOPPED')) throw error;
       throw stopped(this.#step, expected(error), `"swarm node ls" shows how it is. ${AGAIN}`);
@@ -119,7 +119,7 @@ class NodeUpgrade implements Work {
     // A short timeout only distrusts the new version.
     const trouble = await this.#problemAfterRestart(from.build, Math.max(PATIENCE_MS, this.#upgrade.timeout));
     if (trouble !== undefined) return `It is back on ${from.build}, but ${trouble}. "swarm check" there shows more.`;
-    return `It is back on ${from.build}, and well. Fix the cause, and run this command again to continue.`;
+    return `It is back on ${from.build}, and healthy. Fix the cause, and run this command again to continue.`;
   }
 
   /** Also replaces `swarm` on the host, whose `restart-daemon` would put the old version back. */

@@ -25,7 +25,7 @@ w2        worker    0.1.0     ssh://w2
 w10       worker    0.1.0     ssh://w10
 
 First, a backup is written to /b.
-With the last manager, the feature level rises from 0 to 6. From then on, only the backup leads back.
+With the last manager, the feature level rises from 0 to 6. From then on, a downgrade requires the backup.
 `,
   );
 });

@@ -57,7 +57,7 @@ export function olderThanSwarm(target: Release, { nodes, level }: SwarmView): st
   const why = newer
     ? `${nodeName(newer)} runs ${newer.description?.swarm_version ?? ''}`
     : level > target.level && `the swarm has feature level ${level}`;
-  return why ? `${target.build} is an older version: ${why}. Only a backup leads back to one.` : undefined;
+  return why ? `${target.build} is an older version: ${why}. A downgrade requires restoring a backup.` : undefined;
 }
 
 /** Returns the node's step, an obstacle, or undefined if there is nothing to do. */
@@ -102,7 +102,7 @@ function warningsOf(steps: readonly Step[], { view, target }: Findings): string[
   const hasManager = steps.some(({ node }) => node.spec.role === 'manager');
   if (hasManager && view.level < target.level && !managers.some(isLeftOld)) {
     warnings.push(
-      `With the last manager, the feature level rises from ${view.level} to ${target.level}. From then on, only the backup leads back.`,
+      `With the last manager, the feature level rises from ${view.level} to ${target.level}. From then on, a downgrade requires the backup.`,
     );
   }
   for (const { node, from, oldFilesOn, runtime } of steps) {

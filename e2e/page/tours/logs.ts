@@ -47,7 +47,7 @@ export const tour: Tour = async (stage) => {
     const { page } = tab;
     const log = page.getByRole('log');
     await tab.sees('bad \ufffd byte', log);
-    await tab.sees(/KiB more are left out/, log);
+    await tab.sees(/KiB more are truncated/, log);
 
     await log.press('Home');
     await tab.sees('Paused');
@@ -115,7 +115,7 @@ export const tour: Tour = async (stage) => {
 
     await page.getByLabel('Since').fill('soon');
     await page.getByRole('button', { name: 'Apply' }).click();
-    await tab.sees('"soon" is no time');
+    await tab.sees('"soon" is not a valid time');
     await page.getByLabel('Since').fill('yesterday 22:00');
     await page.getByLabel('Until').fill('');
     await page.getByRole('button', { name: 'Apply' }).click();

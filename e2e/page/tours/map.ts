@@ -12,7 +12,7 @@ export const tour: Tour = async (stage) => {
 
   await stage.step('choosing a service dims the tasks of the others, and is in the address', async () => {
     // In a lab that others use too, there may be too many services for buttons.
-    const field = page.getByLabel('Light up a service or stack');
+    const field = page.getByLabel('Highlight a service or stack');
     await ((await field.isVisible()) ? field.fill(SHOP.web) : page.getByTitle(`${SHOP.web}: `).click());
     await page.waitForURL(`**/map?service=${SHOP.web}`);
     await chip.and(page.locator('[data-dimmed]')).waitFor();
@@ -21,7 +21,7 @@ export const tour: Tour = async (stage) => {
   await stage.step('a task opens its details', async () => {
     await chip.click();
     await dialog.getByRole('link', { name: SHOP.network }).waitFor();
-    await dialog.getByRole('button', { name: 'Why there?' }).click();
+    await dialog.getByRole('button', { name: 'Why this node?' }).click();
     await tab.sees('the task is here', dialog);
     await page.keyboard.press('Escape');
     await dialog.waitFor({ state: 'detached' });
@@ -44,7 +44,7 @@ export const tour: Tour = async (stage) => {
     const tray = page.getByRole('region', { name: 'Without a node' });
     const waiting = tray.getByRole('listitem').filter({ hasText: service });
     await tab.sees('No suitable node', waiting);
-    await waiting.getByRole('button', { name: 'Reason of each node' }).click();
+    await waiting.getByRole('button', { name: 'Reasons by node' }).click();
     await waiting.getByRole('link', { name: 'h2' }).waitFor();
 
     await cluster.swarm('node', 'update', '--label-add', `${label}=${HOSTILE.markup}${HOSTILE.long}`, 'h2');

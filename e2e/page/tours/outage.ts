@@ -32,7 +32,7 @@ export const tour: Tour = async (stage) => {
   await stage.step('without a majority, it keeps its data, and says how old that is', async () => {
     await lab.kill(third, 'swarmd');
     await tab.sees(OLD);
-    await tab.sees('Last known to be right');
+    await tab.sees('Last updated');
     await tab.sees(stage.name('after-election'));
     await tab.check();
   });

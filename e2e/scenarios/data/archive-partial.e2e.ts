@@ -45,7 +45,7 @@ test('archive: a restore from S3 that cannot be complete fails, and says what is
       '-delete',
     ]);
     await s3.serve();
-    const lack = /lack all that was committed after \S+Z: the replay has ended at the WAL position \S+, but/;
+    const lack = /are missing all commits after \S+Z: the replay has ended at the WAL position \S+, but/;
     assert.match(await refusal('--test'), lack);
     assert.match((await cluster.trySwarm('status')).stdout, /the test of a restore of volume shop_db has failed/);
     assert.match(await refusal('--replace'), /Nothing was changed.*--allow-partial/);

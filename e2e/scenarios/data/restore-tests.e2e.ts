@@ -110,7 +110,7 @@ const tour: Tour = async (stage) => {
         assert.match(await cluster.swarm('volume', 'backups', name), spans);
 
         await tab.seesNo('Test failed');
-        for (const text of ['Any moment from', 'The target has all up to', '@yearly']) await tab.sees(text);
+        for (const text of ['Any moment from', 'The target has everything up to', '@yearly']) await tab.sees(text);
         await tab.page.getByRole('button', { name: 'List the backups' }).click();
         await tab.sees('Any moment from', tab.page.getByRole('region', { name: 'Stored backups' }));
         await tab.setLook({ width: 'narrow', colours: 'light' });

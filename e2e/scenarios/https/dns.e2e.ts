@@ -40,7 +40,7 @@ test('dns: the names of routes follow the nodes that work', async (t) => {
     assert.equal((await cluster.trySwarm('dns', 'take', WWW)).code, 1, 'nobody has answered the question');
     assert.deepEqual(await knot.lookUp(WWW), ['192.0.2.80']);
     const plan = await type(printed('To hand it over:'), 'y\n');
-    assert.match(plan, /- www\.example\.com A 192\.0\.2\.80[^]*\+ www\.example\.com A 10\.77\.0\.1[^]*now keeps/);
+    assert.match(plan, /- www\.example\.com A 192\.0\.2\.80[^]*\+ www\.example\.com A 10\.77\.0\.1[^]*now manages/);
     await site.leadsTo(WWW, all);
     assert.deepEqual(await knot.lookUp(WWW, 'MX'), ['10 mail.example.com.']);
   });

@@ -131,11 +131,11 @@ test('layers: a manager takes each layer once, checks it, and gives nodes only w
   });
 
   await chapter('what is not as named is refused', async () => {
-    assert.match(await ci.send(third, three, gzipSync(two)), /has the digest/);
+    assert.match(await ci.send(third, three, gzipSync(two)), /has the wrong digest/);
     assert.match(await ci.send(third, three, gzipSync(three).subarray(0, -4)), /damaged/);
     assert.match(await ci.load(third), /does not have the layer/);
     for (const { load } of [ci, ada])
-      assert.match(await load({ ...second, name: third.name }), /does not stand for the content/);
+      assert.match(await load({ ...second, name: third.name }), /does not match the content/);
     assert.deepEqual([await has('h1', third), await has('h2', third)], [false, false]);
   });
 

@@ -132,7 +132,7 @@ test('uploads: only layers that are missing travel, compressed and once', async 
       const inBoth = await trafficDuring(lab, async () => {
         const { code, stderr } = await laptop.try(DEPLOY);
         assert.notEqual(code, 0);
-        assert.match(stderr, /the upload broke off after 1 of 3 layers/);
+        assert.match(stderr, /the upload was interrupted after 1 of 3 layers/);
         await cluster.caughtUp();
         assert.deepEqual(tasks(), before);
         await laptop.type('nft delete table ip cut');

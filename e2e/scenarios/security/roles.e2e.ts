@@ -204,8 +204,8 @@ test('roles: swarm and the docker command get what their certificates allow, on 
     await ci.does(`${local} docker tag busybox ${name} && docker save -o other.tar ${name} && docker rmi ${name}`);
     for (const place of ['', '/node/h2']) {
       const load = `load -i ${join(dir, 'other.tar')}`;
-      await ci.isRefused(`docker -H $DOCKER_HOST${place} ${load}`, /does not stand for the content/);
-      await ada.isRefused(`docker -H $DOCKER_HOST${place} ${load}`, /does not stand for the content/);
+      await ci.isRefused(`docker -H $DOCKER_HOST${place} ${load}`, /does not match the content/);
+      await ada.isRefused(`docker -H $DOCKER_HOST${place} ${load}`, /does not match the content/);
     }
     assert.deepEqual([await idOn('h1'), await idOn('h2')], before);
 

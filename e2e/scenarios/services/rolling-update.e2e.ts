@@ -84,7 +84,7 @@ test('service: a broken version stops one task, is not used again, and makes no 
   const onePerNode = ['--replicas', '2', '--replicas-max-per-node', '1', '--update-order', 'start-first'];
   await cluster.swarm('service', 'create', '--name', 'web', ...onePerNode, 'busybox', ...LOOP);
   const { stderr } = await cluster.trySwarm('service', 'update', '--env-add', 'VERSION=1', 'web');
-  assert.match(stderr, /the old task stops first: there is no place for both/);
+  assert.match(stderr, /the old task stops first: no node has room for both/);
   const good = cluster.running('web').map(({ id }) => id);
   assert.equal(good.length, 2);
 

@@ -53,7 +53,7 @@ test('archive upgrade: an old chain restores as far as it is one history, and no
     }
     await until('both nodes answer', async () => (await cluster.trySwarm('volume', 'backups', 'shop_db')).code === 0);
     assert.equal(await shop.copy('sound', ['--at', moments.sound], NOTES), 'a');
-    const lack = /lack all that was committed after .* the replay has ended at/;
+    const lack = /are missing all commits after .* the replay has ended at/;
     assert.match(await shop.refusal('--from', 'shop_db', '--at', moments.joined, 'joined'), lack);
     assert.match(await shop.refusal('--test', 'shop_db'), /"swarm volume backup shop_db"/);
   });

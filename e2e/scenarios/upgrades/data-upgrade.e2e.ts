@@ -94,7 +94,7 @@ test('data upgrade: volumes of 0.8.2 get marks while their tasks run, and its ba
     assert.equal(await lab.must('h2', ['sh', '-c', events, 'sh', since]), '');
     assert.match(onWorker.stderr, /the worker h2 does not get its password/);
     const again = await cluster.trySwarm('volume', 'target', 'update', '--managers-schedule', '@daily', 'vault');
-    assert.match(again.stderr, /a password that workers have got/);
+    assert.match(again.stderr, /a password that workers already know/);
     assert.match((await fetch(own, password)).stderr, /wrong password/);
     assert.ok((await fetch(own, own)).stdout.includes(id));
   });

@@ -78,7 +78,7 @@ export async function upgradeFromLaptop(t: TestContext, release: PastRelease): P
     await lab.must(LAPTOP, ['sh', '-c', 'cat >/run/p.tgz'], { input });
     const { code, stderr } = await lab.exec(LAPTOP, [...UPGRADE, '/run/p.tgz'], { env, input: '' });
     assert.equal(code, 1, stderr);
-    assert.match(stderr, new RegExp(`the daemon is broken[^]*back on ${release.version}.*, and well`));
+    assert.match(stderr, new RegExp(`the daemon is broken[^]*back on ${release.version}.*, and healthy`));
     await allRun(release.version);
   });
 

@@ -90,7 +90,7 @@ test('own runtime: the archive of a release installs and upgrades hosts, with th
     const next = await nextPackage('throw new Error(`broken in ${process.execPath}`);');
     await sh(LAPTOP, 'cat >/run/p.tgz', next.archive);
     const { stderr } = await swarm(UPGRADE, archive);
-    assert.match(stderr, /It is back on .*, and well/);
+    assert.match(stderr, /It is back on .*, and healthy/);
     assert.ok(stderr.includes(`broken in ${VERSIONS_DIR}/${next.build}/runtime/bin/node`), stderr);
     assert.equal(await daemonOf('h1'), ours(build, NODE));
   });

@@ -25,7 +25,7 @@ test('unpacked release: a host with systemd and without Node.js starts from it, 
   assert.match(await daemon(), /^\/opt\/swarm-ts-.*\/runtime\/bin\/node$/m);
 
   const upgrade = (input: Buffer): Promise<string> => sh('cat >p.tgz; swarm upgrade --yes --timeout 5m p.tgz', input);
-  await assert.rejects(upgrade((await nextPackage('process.exit(1);')).archive), /It is back on .*, and well/);
+  await assert.rejects(upgrade((await nextPackage('process.exit(1);')).archive), /It is back on .*, and healthy/);
   assert.equal(await daemon(), ours(await ownBuild()));
   const next = await nextPackage();
   await upgrade(next.archive);

@@ -113,9 +113,9 @@ test('upgrade: a cluster of 0.1.0 with autolock, under load', async (t) => {
     assert.match(await upgradeTo(old.subarray(0, 100_000)), /does not unpack/);
     const unreadable = await packageWith({ [PROGRAMS.swarmd]: 'this is no program' });
     assert.match(await upgradeTo(unreadable), /does not start \(SyntaxError.*\nIts swarmd was not restarted/);
-    assert.match(await upgradeTo(await packageThat(build, ENDS)), /the daemon is broken[^]*back on 0.1.0, and well/);
+    assert.match(await upgradeTo(await packageThat(build, ENDS)), /the daemon is broken[^]*back on 0.1.0, and healthy/);
     const unwell = await upgradeTo(await packageThat(build, NEVER_WELL), '--timeout', '2s');
-    assert.match(unwell, /its swarmd does not answer\nIt is back on 0.1.0, and well/);
+    assert.match(unwell, /its swarmd does not answer\nIt is back on 0.1.0, and healthy/);
     assert.deepEqual(
       await versions(),
       NODES.map(() => OLD.version),
@@ -193,7 +193,7 @@ test('upgrade: an only manager with systemd upgrades itself, and boots with the 
   const upgrade = ['npx', '--offline', '--yes', '--package', './new.tgz', 'swarm', 'upgrade', ...PATIENT];
   const broken = await machine.exec([...upgrade, 'broken.tgz']);
   assert.match(broken.stdout, /With one manager, changes of the swarm pause/, broken.stderr);
-  assert.match(broken.stderr, /the daemon is broken[^]*back on 0.1.0, and well/);
+  assert.match(broken.stderr, /the daemon is broken[^]*back on 0.1.0, and healthy/);
   assert.match(await runs(), both(OLD.version));
   const show = (unit: string, property: string) => machine.must(['systemctl', 'show', '--value', '-p', property, unit]);
   const assertResources = async (): Promise<void> => {

@@ -80,7 +80,7 @@ test('external CA: a change to another one together with a new root is refused w
   const next = await createRoot(own.id, now, random);
   await assert.rejects(signNextRoot(keyless, next, { now, random, identity: undefined }), {
     code: 'ROOT_INVALID',
-    message: /no external CA is left that signs by the present root/,
+    message: /no remaining external CA signs with the current root/,
   });
 });
 

@@ -122,7 +122,7 @@ export async function renewOwnCertificate(
     return await renewCertificate(dependencies, nodeId, { csr, takes_chain: true });
   } catch (error) {
     if (!(error instanceof SwarmError) || error.grpcStatus !== 'UNAVAILABLE') throw error;
-    log.warn({ reason: error.message }, 'made a certificate for this manager itself that the others do not know of');
+    log.warn({ reason: error.message }, "renewed this manager's own certificate without storing it in the cluster");
     const role = roleOf(nodeIn(store.view, nodeId));
     return (await certify(dependencies, { csr, takes_chain: true }, nodeId, role)).answer;
   }

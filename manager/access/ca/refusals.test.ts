@@ -68,7 +68,8 @@ test("a manager may call a manager's RPC, a worker may not", async (t) => {
 
 test('no certificate', async (t) => {
   const ca = await start(t);
-  const message = 'Control.GetNode needs a certificate of this cluster';
+  const message =
+    'Control.GetNode requires a client certificate of this cluster: use "swarm access add" for users, or "swarm join" for nodes';
   await assert.rejects(getNode({ addr: ca.addr, rootPem: ca.root.certificatePem }), {
     code: 'CERTIFICATE_MISSING',
     message,

@@ -67,7 +67,7 @@ export async function signNextRoot(
       detail: 'one external CA cannot follow another: rotate to a root with its key in between',
     });
   if (urls.length === 0)
-    throw swarmError('ROOT_INVALID', { detail: 'no external CA is left that signs by the present root' });
+    throw swarmError('ROOT_INVALID', { detail: 'no remaining external CA signs with the current root' });
   const certificate_request = await requestAnother(next.certificatePem, next.keyPem);
   const answer = await signExternally(
     urls,

@@ -111,7 +111,7 @@ export class NodeStatusTracker {
     if (isSilent) return this.#detector.reportSilence(nodeId, report);
     this.#clones.sessionStarted(nodeId);
     if (!this.#detector.reportHeartbeat(nodeId)) return;
-    this.#options.log.info({ node: nodeId }, 'the node keeps up again');
+    this.#options.log.info({ node: nodeId }, "the node's heartbeats arrive on time again");
     this.#storeMessage(nodeId, NO_MESSAGE);
   }
   /** The node was removed. */

@@ -34,7 +34,7 @@ export class PathTests {
     const { view } = this.#options.store;
     const node = view.nodes.get(nodeId);
     const untested = (why: string): TestPathsResponse => ({ paths: [], untested: why });
-    if (!node) return untested('it is no node of this swarm');
+    if (!node) return untested('it is not a node of this swarm');
     if (Math.min(clusterLevel(view), node.description?.feature_level ?? 0) < PATHS_LEVEL)
       return untested('it or a manager runs an older version');
     if (!ingressOf(view)) return untested('the swarm has no ingress network');

@@ -98,7 +98,7 @@ export class StatusWriter {
     if (task && task.node_id !== wanted.nodeId) {
       this.#log.warn(
         { node: wanted.nodeId, task: task.id, owner: task.node_id },
-        'a node reported on a task of another',
+        "a node reported the status of another node's task",
       );
       return undefined;
     }

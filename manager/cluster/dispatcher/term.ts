@@ -229,6 +229,6 @@ export class Term {
   }
 }
 
-const noBeat = (): Error => swarmError('CANCELLED', { why: 'no beat came in time' });
+const noBeat = (): Error => swarmError('CANCELLED', { why: 'no heartbeat came in time' });
 const noManager = (id: string): Error =>
   swarmError('ROLE_REFUSED', { method: 'serving agents', needed_role: 'manager', id, role: 'worker' });

@@ -59,7 +59,7 @@ export class MembersLoop extends KeyedLoop<Options> {
     const facts = membersFacts(this.options);
     const step = nextStep(facts);
     if (!step) return this.enqueueAfter(KEY, isCalm(facts) ? onBeat(this.options.clock, CALM_LOOK_EVERY) : LOOK_EVERY);
-    log.info({ loop: this.name, ...step }, 'a step of the managers');
+    log.info({ loop: this.name, ...step }, 'changing the raft members or leader');
     if (step.kind === 'change') await group.changeMembers([step.change]);
     else await group.transferLeadership(step.to);
     this.enqueue(KEY);

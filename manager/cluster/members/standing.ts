@@ -84,7 +84,7 @@ export async function whyExpelled({
   } catch (error) {
     const final = ['MANAGER_EXPELLED', 'NODE_REMOVED', 'ROLE_REFUSED'] as const;
     if (final.some((code) => hasCode(error, code))) return messageOf(error);
-    log.debug({ reason: messageOf(error) }, 'no leader, and no other manager knows better');
+    log.debug({ reason: messageOf(error) }, 'no leader, and no other manager could confirm this membership');
     return undefined;
   }
 }

@@ -51,7 +51,7 @@ test('backup: a second pass that hangs ends at max_pause, and is not tried again
   assert.equal(world.runsOn, '');
   await world.pass(22_000);
   assert.equal(world.runsOn, 'h1');
-  assert.match(world.result(), /^failed: .* may be stopped for 30 s/);
+  assert.match(world.result(), /^failed: .* exceeded the maximum pause of 30 s/);
   await world.pass(23 * HOUR);
   assert.deepEqual([world.holds, world.nodes.good()], [1, []]);
 });
@@ -84,7 +84,7 @@ test('backup: a new leader frees the task, and begins again', async () => {
 test('backup: one that takes longer than its timeout fails', async () => {
   const world = await BackupWorld.withDatabase({ timeout: 5e9 });
   world.nodes.before = () => HOUR;
-  assert.equal(await world.backUp(), 'failed: the backup has not ended within 5s');
+  assert.equal(await world.backUp(), 'failed: the backup did not finish within 5s');
 });
 
 test('backup: one of a copy that has been replaced meanwhile is not confirmed', async () => {

@@ -67,7 +67,7 @@ test('operations: a hold ends at its limit, and a late result changes nothing', 
   let cleaned = 0;
   const { world, result } = await requested(moving(90_000, { cleanUp: () => Promise.resolve(void cleaned++) }));
   await world.clock.advance(60_000);
-  assert.match(result(), /^failed: .* may be stopped for 60 s/);
+  assert.match(result(), /^failed: .* exceeded the maximum pause of 60 s/);
   assert.deepEqual([world.volume().hold, cleaned], [null, 1]);
   await world.clock.advance(60_000);
   assert.deepEqual(world.records(), ['data on h1 for db']);
@@ -118,7 +118,7 @@ test('operations: a hold that a new leader keeps has its first limit', async () 
   await changeLeader();
   assert.ok(world.volume().hold);
   await world.clock.advance(20_000);
-  assert.match(result(), /^failed: .* may be stopped for 60 s/);
+  assert.match(result(), /^failed: .* exceeded the maximum pause of 60 s/);
 });
 
 test('operations: only a few run at once, and the others follow', async () => {

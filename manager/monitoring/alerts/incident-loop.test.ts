@@ -190,7 +190,7 @@ for (const [by, [more, request]] of Object.entries(ROLLBACKS)) {
       ['firing', 'resolved'],
     );
     assert.match(world.notices[0]!.text, /rolled back: out of memory.* before, ana lowered its memory limit/);
-    assert.match(world.notices[1]!.text, /The change that failed is not in force\.$/);
+    assert.match(world.notices[1]!.text, /The failed change is not in effect\.$/);
   });
 }
 

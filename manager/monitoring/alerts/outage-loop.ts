@@ -105,6 +105,6 @@ const noticeOf = (outage: Downtime, id: string, channel_ids: string[]): Notice =
     severity: 'critical',
     since: outage.from,
     title: `The swarm was down for ${formatSpan(lengthOf(outage))}`,
-    text: `${capital(outageText(outage))}. Containers on hosts that stayed up kept running, but none was replaced.\nUse "swarm timeline --problems" to see what was hurt.`,
+    text: `${capital(outageText(outage))}. Containers on hosts that stayed up kept running, but none was replaced.\nUse "swarm timeline --problems" to see what was affected.`,
     channel_ids,
   });

@@ -60,7 +60,7 @@ test('task lines: the engine refuses, the node is away, or the container was rem
   const refuse = (status: number, message: string, stored = true) =>
     read(t, (_, response) => response.writeHead(status).end(JSON.stringify({ message })), { stored });
   assert.deepEqual(await refuse(404, 'No such container: c1'), [
-    'SwarmError: reading logs failed: somebody has removed its container, and its log with it',
+    'SwarmError: reading logs failed: its container was removed, together with its log',
   ]);
   assert.deepEqual(await refuse(404, 'No such container: c1', false), [], 'the container went with its task');
   assert.deepEqual(await refuse(500, 'the driver keeps none'), [

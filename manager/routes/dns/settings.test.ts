@@ -43,7 +43,7 @@ test('settings: a refusal names its cause, and never the credential', () => {
     [{ ca_certificate: SECRET }, {}, /PEM/],
     [NAME_SERVER, { proxied: true }, /only Cloudflare/],
     [{}, { ttl: 5 }, /from 30 seconds/],
-    [{}, { name: '*.example.com' }, /no wildcard/],
+    [{}, { name: '*.example.com' }, /cannot be a wildcard/],
     [{}, { names: ['swarm'] }, /a whole name in the zone/],
     [{}, { keeps: 'names' }, /--name/],
   ];

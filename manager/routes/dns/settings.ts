@@ -16,7 +16,7 @@ const ALGORITHMS = ['sha1', 'sha224', 'sha256', 'sha384', 'sha512'].map((hash) =
 
 export function checkedSpec(given: DnsZoneSpec): DnsZoneSpec {
   const name = normalHost(given.name.trim());
-  const why = isWildcard(name) ? 'a zone is no wildcard' : hostProblem(name);
+  const why = isWildcard(name) ? 'a zone cannot be a wildcard' : hostProblem(name);
   if (why !== undefined) throw invalid('zone', given.name, `a name such as example.com (${why})`);
   knownWord('keeps', given.keeps);
   const access = checkedAccess(given.access);
@@ -84,7 +84,8 @@ function keyOf(text: string): string {
   if (!name || !secret || !/^[A-Za-z\d+/]+={0,2}$/.test(secret))
     throw problem('a TSIG key is what tsig-keygen or "keymgr -t" prints, or one line as ALGORITHM:NAME:BASE64');
   const keyName = name.toLowerCase().replace(/\.$/, '');
-  if (hostProblem(keyName.replaceAll('_', 'x')) !== undefined) throw problem('the name of the TSIG key is no DNS name');
+  if (hostProblem(keyName.replaceAll('_', 'x')) !== undefined)
+    throw problem('the name of the TSIG key is not a DNS name');
   if (!ALGORITHMS.includes(algorithm.toLowerCase()))
     throw problem(`the algorithm of the TSIG key must be one of ${ALGORITHMS.join(', ')}`);
   return `${algorithm.toLowerCase()}:${keyName}:${secret}`;

@@ -132,7 +132,7 @@ function cut({ ingress }: NetworkSpec, cluster: Pools | undefined, others: Other
 /** Returns the configuration with its gateway. Throws if another network has a part of the subnet. */
 function completed(config: IpamConfig, others: readonly Taken[]): IpamConfig {
   const block = parseBlock(config.subnet);
-  if (!block) throw new Shortage(`${config.subnet} is no subnet`);
+  if (!block) throw new Shortage(`${config.subnet} is not a valid subnet`);
   const clash = overlapOf(block, others);
   if (clash) throw new Shortage(`subnet ${config.subnet} overlaps with network ${clash.name} (${clash.subnet})`);
   const range = config.ip_range === '' ? undefined : parseCidr(config.ip_range);

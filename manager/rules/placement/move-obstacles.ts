@@ -29,7 +29,7 @@ export function decideRequestedMove(moment: Moment, volume: Volume, nodeId: stri
   } catch (error) {
     const peer = nodeId === '' ? findBrokenPeer(moment, [volume]) : undefined;
     if (!peer || !(error instanceof SwarmError)) throw error;
-    const caution = `To stop its task by a drain's deadline risks the quorum: that does not wait for ${describeMemberWait(peer)}`;
+    const caution = `Stopping its task with a drain deadline risks the quorum: a deadline does not wait for ${describeMemberWait(peer)}`;
     throw new SwarmError(error.code, `${error.message}. ${caution}`, { cause: error });
   }
 }

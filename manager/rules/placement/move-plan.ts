@@ -144,7 +144,7 @@ function whyUnmovable(view: StoreView, volume: Volume): string {
   return isTooOld(node) ? `${name} runs an older version of swarm-ts: update it` : '';
 }
 
-const SURVEY_DUE = 'the managers are still asking the nodes who has it. Try again in a few seconds';
+const SURVEY_DUE = 'the managers are still checking which nodes have it. Try again in a few seconds';
 const isTooOld = ({ description }: Node): boolean => (description?.feature_level ?? 0) < VOLUMES_LEVEL;
 
 /** `load`: the number of tasks on the node, with those that other moves bring. */

@@ -21,7 +21,8 @@ export function validateAddressing(
   const { prefix } = poolsOf(addressing);
   const { default_addr_pool: pools, data_path_port: port } = addressing;
   if (prefix > SUBNET_MOST) throw problem(`subnet size is out of range: ${prefix}`);
-  if (pools.length > POOLS_MOST) throw problem(`${pools.length} default address pools: ${POOLS_MOST} at most`);
+  if (pools.length > POOLS_MOST)
+    throw problem(`${pools.length} default address pools: at most ${POOLS_MOST} are allowed`);
   const blocks: Block[] = [];
   for (const pool of poolsOf(addressing).pools) {
     const block = parseBlock(pool);

@@ -90,7 +90,7 @@ test("container: each refusal gives the reason, in Docker's wording if there is 
     ],
     [{ oom_score_adj: 1001 }, 'Invalid value 1001, range for oom score adj is [-1000, 1000]'],
     [{ privileges: { seccomp: { mode: 'seccomp_custom' } } }, 'needs a profile'],
-    [{ privileges: { seccomp: { mode: 'seccomp_custom', profile: Buffer.from('{') } } }, 'is no JSON'],
+    [{ privileges: { seccomp: { mode: 'seccomp_custom', profile: Buffer.from('{') } } }, 'is not valid JSON'],
     [{ privileges: { seccomp: { profile: Buffer.from('{}') } } }, 'for the mode "custom" only'],
     [{ pid_mode: 'container:a' }, 'invalid pid_mode "container:a": one of host'],
     [{ ipc_mode: 'x' }, 'invalid ipc_mode "x": one of none, private, shareable, host'],

@@ -86,7 +86,9 @@ function checkHealth(health: HealthConfig | null): void {
 /** Nodes build paths from these values. */
 function checkProjectMounts({ project_mounts: all, mounts }: ContainerSpec): void {
   if (all.length > limits.project_mounts_max)
-    throw problem(`a service may mount ${limits.project_mounts_max} paths of its project. Mount their folder instead`);
+    throw problem(
+      `a service may mount at most ${limits.project_mounts_max} paths of its project. Mount their folder instead`,
+    );
   for (const { path, digest, file, target, volume } of all) {
     if (digest !== '' && !isDigest(digest)) throw invalid('digest of project files', digest, '64 hexadecimal digits');
     if (file !== '' && (!isRelativePath(file) || file.includes('/')))

@@ -25,7 +25,7 @@ export function checkDependencyCycle(spec: ServiceSpec, specOf: (name: string) =
   const walk = (path: readonly string[], { depends_on }: ServiceSpec): void => {
     for (const { service: name } of depends_on) {
       if (name === spec.name) {
-        throw problem(`services depend on each other in a circle: ${[...path, name].join(' -> ')}`);
+        throw problem(`services have a dependency cycle: ${[...path, name].join(' -> ')}`);
       }
       const next = visited.has(name) ? undefined : specOf(name);
       visited.add(name);

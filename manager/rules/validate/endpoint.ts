@@ -53,7 +53,7 @@ function checkPort(port: PortConfig, mode: EndpointSpec['mode']): void {
   if (port.host_ip !== '' && isIP(port.host_ip) === 0)
     throw invalid('host IP', port.host_ip, 'an IP address of the nodes, such as 127.0.0.1');
   if (port.publish_mode === 'ingress' && isIP(port.host_ip) === 6)
-    throw invalid('host IP', port.host_ip, 'an IPv4 address: through the mesh ports are published at those');
+    throw invalid('host IP', port.host_ip, 'an IPv4 address, since the routing mesh publishes ports only on IPv4');
   if (port.publish_mode === 'ingress' && mode === 'dnsrr')
     throw problem("EndpointSpec: port published with ingress mode can't be used with dnsrr mode");
 }

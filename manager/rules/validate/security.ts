@@ -56,6 +56,6 @@ function checkPrivileges(privileges: ContainerSpec['privileges']): void {
   try {
     JSON.parse(seccomp.profile.toString());
   } catch (error) {
-    throw problem(`the seccomp profile is no JSON: ${error instanceof Error ? error.message : 'unreadable'}`);
+    throw problem(`the seccomp profile is not valid JSON: ${error instanceof Error ? error.message : 'unreadable'}`);
   }
 }

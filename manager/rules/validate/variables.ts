@@ -13,7 +13,7 @@ export function checkVariables(view: StoreView, spec: ServiceSpec): void {
   for (const { name, secret_name } of variables) {
     const value = valueNameOf(secret_name);
     if (value?.stack !== readStackLabel(spec.labels) || value.name !== name)
-      throw problem(`${secret_name} is no value of the variable ${name} of this service's stack`);
+      throw problem(`${secret_name} is not a value of the variable ${name} of this service's stack`);
   }
   const payloads = [
     ...[...secrets, ...spec.routes.flatMap(secretsOfRoute)].flatMap(
@@ -22,7 +22,7 @@ export function checkVariables(view: StoreView, spec: ServiceSpec): void {
     ...configs.flatMap(({ config_id }) => view.configs.get(config_id) ?? []),
   ];
   for (const payload of payloads) {
-    if (isVariableValue(payload)) throw problem(`${payload.spec.name} is a stored variable, and no secret`);
+    if (isVariableValue(payload)) throw problem(`${payload.spec.name} is a stored variable, not a secret`);
     // The task would take the placeholder for its password.
     const lacking = variablesOfPayload(payload.spec).find(
       (wanted) => !variables.some(({ name, in_files }) => in_files && name === wanted),

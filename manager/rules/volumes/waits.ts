@@ -126,8 +126,8 @@ export function awaitsFreeNode(view: StoreView, volume: Volume, nodeId: string):
   const remove = `swarm volume rm ${force}${shellQuote(`${node}:${volume.name}`)}`;
   return {
     err:
-      `node ${node} could take the task, but has another copy of volume ${volume.name} than the true one. ` +
-      `To end the wait, go on with that copy by "${use}", or remove it with "${remove}"`,
+      `node ${node} could take the task, but its copy of volume ${volume.name} is not the true one. ` +
+      `To end the wait, choose that copy with "${use}", or remove it with "${remove}"`,
     reason_code: 'awaits_volume',
   };
 }

@@ -34,7 +34,8 @@ import { TagChecks, type Tag, type TagCheck, type TagCheckOptions } from './tag-
  * its hour.
  */
 const HOLDS_UP_MAX: Millis = 2_700_000;
-const TOO_LATE = 'its turn did not come within an hour: no manager was there, or others were being updated';
+const TOO_LATE =
+  'the check did not start within an hour: no manager was available, or other services were being updated';
 const rolledBack = (image: string, name: string): string =>
   `the newest image was rolled back, and is not tried again. To try it, use "swarm service update --image ${image} ${name}"`;
 const tooManyRequests = (until: Millis, reason: string): string =>

@@ -181,7 +181,7 @@ test('autoscaler: users see that no node reports the tasks’ usage, until one d
   await run(1);
   assert.equal(problem(), '', 'a node may be restarted');
   await run(3);
-  assert.match(problem(), /no node says how much CPU the tasks use/);
+  assert.match(problem(), /no node reports the CPU usage of the tasks/);
   assert.equal(count(), 2);
   world.isSilent = false;
   await run(2);

@@ -35,7 +35,7 @@ const PROCESSOR = 1e9;
 
 /** Shorter gaps may come from the restart of a node or an engine. */
 const SILENT_LOOKS_MOST = 8;
-const NOT_MEASURED = 'no node says how much CPU the tasks use, so their number stays';
+const NOT_MEASURED = 'no node reports the CPU usage of the tasks, so their number is unchanged';
 
 /**
  * Key for the measurement of all services together, which contacts each node only once. The other keys are ids of

@@ -65,7 +65,7 @@ function choiceText(set: BackupSet, ownCluster: string): string {
 
 /** A user may pick a drill's set from a list. And if production made no set after the drill, that looks like a move. */
 function originWarnings(set: BackupSet, sets: readonly BackupSet[], ownCluster: string): string[] {
-  const origin = (ancestor: string): string => `this set is of a stack that was ${originText(set, ancestor)}`;
+  const origin = (ancestor: string): string => `this set comes from a stack that was ${originText(set, ancestor)}`;
   const forks = forksOf(set, sets).map(
     ({ cluster_id, id, time }) =>
       `${origin(cluster_id)}, and may lack the data of that cluster's set ${id} from ${toSecond(time)}`,

@@ -193,7 +193,7 @@ function destinationOf({ stack, copy_name: copy, test, allow_egress, set, at }: 
   if (stack === '') throw swarmError('MISSING_FIELD', { field: 'stack', expected: 'the name of a stack' });
   if (set !== '' && at !== '') throw usage('give only one of a set and a time');
   if (at !== '' && Number.isNaN(parseTime(at))) throw invalid('time', at, 'a time such as 2026-01-02T15:04:05Z');
-  if (test && copy !== '') throw usage('a test removes its copy, so that takes no name');
+  if (test && copy !== '') throw usage('a test removes its copy, so the copy cannot be named');
   if (test) return rehearsalOf(stack);
   if (copy === '') {
     if (allow_egress) throw usage('--allow-egress is only for a copy: add --as NAME or --test');

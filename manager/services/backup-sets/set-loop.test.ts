@@ -198,7 +198,7 @@ test('a pause that is too short ends in time, and is not repeated before the nex
   const world = await SetWorld.open({ schedule: '@daily', max_pause: 5e9 });
   world.nodes.before = (_, request) => ('onCue' in request ? MINUTE : undefined);
   while (!world.record().operation && world.record().history.length === 0) await world.cluster.clock.advance(MINUTE);
-  assert.match(await world.result(), /^failed: .*too short/);
+  assert.match(await world.result(), /^failed: .*exceeded the maximum pause/);
   await world.cluster.settle(10 * MINUTE);
   assert.deepEqual([world.record().operation, world.record().history.length], [null, 1]);
   assert.deepEqual(world.serving(), both('app:1 first'));

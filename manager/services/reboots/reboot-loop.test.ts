@@ -159,11 +159,14 @@ test('reboot: the preview names the sites whose DNS keeps leading to the node', 
   await cluster.deploy('web', web(0, { routes: [{ host: 'shop.example.com', port: 80 }] }));
   assert.deepEqual(await ask('preview', 'h1'), []);
   await describe('h1', { proxy: { state: 'serving' } });
-  assert.match((await ask('preview', 'h1')).join(), /does not keep the DNS records of shop.example.com/);
+  assert.match((await ask('preview', 'h1')).join(), /does not manage the DNS records of shop.example.com/);
   const status = { failure: 'status 401', addresses: [{ address: '192.0.2.1', is_published: true }] };
   const zone = makeDnsZone({ id: 'zone', spec: { name: 'example.com', access: {} }, status });
   await cluster.change({ action: 'create', kind: 'dns_zone', object: zone });
-  assert.match((await ask('preview', 'h1')).join(), /left the zone example.com, which fails: status 401/);
+  assert.match(
+    (await ask('preview', 'h1')).join(),
+    /leave the DNS zone example.com before it reboots, but updates of that zone fail: status 401/,
+  );
 });
 
 test('reboot: a service that stops first and crashes on other nodes returns, and its host stays up', async () => {

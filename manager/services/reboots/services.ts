@@ -93,11 +93,12 @@ export function strandedVisitors(view: StoreView, node: Node): string[] {
   const failing = [...view.dnsZones.values()]
     .filter(({ status }) => status.failure !== '' && status.addresses.length > 0)
     .map(
-      ({ spec, status }) => `No host reboots before it has left the zone ${spec.name}, which fails: ${status.failure}`,
+      ({ spec, status }) =>
+        `A host must leave the DNS zone ${spec.name} before it reboots, but updates of that zone fail: ${status.failure}`,
     );
   if (unkept.length === 0) return failing;
   return [
     ...failing,
-    `The swarm does not keep the DNS records of ${someOf(unkept)}. Visitors who are sent to a host that reboots get no answer.`,
+    `The swarm does not manage the DNS records of ${someOf(unkept)}. Visitors who are sent to a host that reboots get no answer.`,
   ];
 }

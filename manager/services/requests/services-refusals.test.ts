@@ -101,7 +101,7 @@ test('service: services that would wait for each other are refused, whichever is
   await services.create({ spec: spec({}, [{ service: 'api' }], 'web') });
   await services.create({ spec: spec({}, [{ service: 'db', condition: 'healthy' }], 'api') });
   await assert.rejects(services.create({ spec: spec({}, [{ service: 'web', required: true }], 'db') }), {
-    message: 'services depend on each other in a circle: db -> web -> api -> db',
+    message: 'services have a dependency cycle: db -> web -> api -> db',
   });
   await services.create({ spec: spec({}, [], 'db') });
   await assert.rejects(update(spec({}, [{ service: 'web' }], 'db')), {

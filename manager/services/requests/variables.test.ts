@@ -28,11 +28,11 @@ test('variables: no other stack can name, read or set them', async () => {
   const holder = { name: 'ci', role: 'deploy', stacks: ['shop'], shared: [] };
   const ci = { ...localCall(), caller: { kind: 'user', holder } } as never;
   const create = (spec: object, call = localCall()) => api.createService({ spec }, call);
-  await assert.rejects(create(user(variables)), /no value of the variable KEY of this service's stack/);
+  await assert.rejects(create(user(variables)), /not a value of the variable KEY of this service's stack/);
   await assert.rejects(create(user([{ ...variables[0], secret_name: 'shop/KEY.v1' }])), /not found/);
   await assert.rejects(
     create(shop('shop_web', 'web:1', { task_template: { container_spec: { secrets } } })),
-    /no secret/,
+    /not a secret/,
   );
   const task_template = { container_spec: { image: 'web:1', variables }, networks: [{ target: 'none' }] };
   await assert.rejects(create({ name: 'shop_web', labels: { [STANDBY_STACK_LABEL]: 'bank' }, task_template }, ci), {

@@ -55,8 +55,8 @@ const COLUMNS: readonly Column<Holder>[] = [
     cell: ({ state, since }) => (state === 'invited' ? <span class="soft">not yet</span> : <Ago time={since} />),
   },
   {
-    header: 'Ends',
-    cell: ({ until }) => (until === null ? <span class="soft">with swarm&nbsp;ui</span> : <Ago time={until} />),
+    header: 'Expires',
+    cell: ({ until }) => (until === null ? <span class="soft">when swarm&nbsp;ui exits</span> : <Ago time={until} />),
   },
   {
     header: 'Actions',

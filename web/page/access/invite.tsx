@@ -15,9 +15,9 @@ const ROLES = [
 ] as const;
 
 const MEANINGS: Record<Role, string> = {
-  view: 'Reads everything, logs included, but no values of the environment, configs or tokens. Has no terminal.',
-  deploy: 'Also deploys, scales and rolls back the stacks that you name, as far as their services stay within them.',
-  admin: 'Changes everything, and opens terminals. That is as much as root on every node.',
+  view: 'Can read everything, including logs, except environment values, configs and tokens. Cannot open terminals.',
+  deploy: 'Can also deploy, scale and roll back the stacks that you name, as long as their services stay within them.',
+  admin: 'Can change everything and open terminals. This is equivalent to root on every node.',
 };
 
 export function Invite({ origins, isLocal }: Access) {
@@ -53,7 +53,7 @@ export function Invite({ origins, isLocal }: Access) {
         {origins.length > 0 && <Origins origins={origins} />}
         {isLocal && (
           <p class="soft small">
-            For another browser of your own, press Enter in the terminal that has printed your link.
+            To sign in from another browser yourself, press Enter in the terminal that printed your link.
           </p>
         )}
       </div>
@@ -63,14 +63,14 @@ export function Invite({ origins, isLocal }: Access) {
 
 const NotServed = () => (
   <p>
-    No manager serves this page to a team yet. First start their daemons with{' '}
+    No manager serves the web UI yet. First start swarmd on the managers with{' '}
     <code class="inline">--ui 0.0.0.0:2443</code>.
   </p>
 );
 
 const Origins = ({ origins }: Pick<Access, 'origins'>) => (
   <p class="access-origins soft small">
-    The team's page is at{' '}
+    The shared web UI is at{' '}
     {origins.map((origin, index) => (
       <Fragment key={origin}>
         {index > 0 && ', '}

@@ -45,7 +45,7 @@ function ConfirmationView({ shown }: { shown: Confirmation }) {
       <p>
         <Sentence text={text} />
       </p>
-      {href !== path.value && <LinkButton href={href}>{tone === 'good' ? 'Watch' : 'Look'}</LinkButton>}
+      {href !== path.value && <LinkButton href={href}>{tone === 'good' ? 'Watch' : 'Details'}</LinkButton>}
       <Button look="quiet" icon={X} label="Dismiss" onClick={dismiss} />
     </div>
   );

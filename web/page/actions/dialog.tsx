@@ -99,7 +99,7 @@ function tell({ action, outcome, setback }: Flow, isClosed: boolean, close: () =
   if (outcome && !isClosed && outcome.secret) return;
   if (outcome) {
     if (!isClosed) close();
-    const secret = outcome.secret ? `. Its secret for signatures is not shown again: ${outcome.secret} ` : '';
+    const secret = outcome.secret ? `. Its signing secret is not shown again: ${outcome.secret} ` : '';
     confirmation.value = { tone: secret ? 'warn' : 'good', text: outcome.text + secret, href };
   } else if (setback && isClosed) {
     const isUnknown = setback.is === 'unknown';
@@ -140,8 +140,8 @@ function SetbackView({ setback: { is, message } }: { setback: Setback }) {
     case 'unknown':
       return (
         <Notice tone="warn">
-          <strong>It is not known whether this was done.</strong> <Sentence text={message} /> Look at the timeline
-          before you do it again.
+          <strong>It is not known whether this was done.</strong> <Sentence text={message} /> Check the timeline before
+          you do it again.
         </Notice>
       );
     case 'refused':

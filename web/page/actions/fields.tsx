@@ -105,7 +105,7 @@ export const AvailabilityFields = ({ action, onChange }: FieldsProps<ActionOf<'s
       checked={action.moveVolumes ?? false}
       onCheck={(moveVolumes) => onChange({ ...action, moveVolumes })}
     >
-      Move the local volumes of its tasks along
+      Also move the local volumes of its tasks
     </Check>
   ) : null;
 
@@ -121,7 +121,7 @@ export function DestinationFields<A extends ActionOf<'move-volume' | 'restore-vo
         value={action.node}
         onChange={({ currentTarget }) => onChange({ ...action, node: currentTarget.value })}
       >
-        <option value="">The one with the fewest tasks that can take it</option>
+        <option value="">The eligible node with the fewest tasks</option>
         {all.map((node) => {
           const { id, name } = node;
           const isOpen = node.isUp && node.availability === 'active';
@@ -140,7 +140,7 @@ export function DestinationFields<A extends ActionOf<'move-volume' | 'restore-vo
 const RESTORE_MODES = {
   'in-place': {
     title: 'In place',
-    hint: 'A running stack stops only when all data is staged. Its present data is kept.',
+    hint: 'A running stack stops only when all data is staged. Its current data is kept.',
   },
   copy: { title: 'As a copy', hint: 'The copy has no routes, published ports, schedules or backups.' },
   test: { title: 'As a test', hint: 'A copy is restored, must become healthy, and is removed again.' },
@@ -221,7 +221,7 @@ export function SilenceFields({ action, onChange }: FieldsProps<ActionOf<'silenc
             onText={(text) => onChange({ ...action, duration: text })}
           />
           <Choice
-            label="Common times"
+            label="Common durations"
             value={duration.trim()}
             options={SPANS}
             onChange={(span) => onChange({ ...action, duration: span })}
@@ -231,7 +231,7 @@ export function SilenceFields({ action, onChange }: FieldsProps<ActionOf<'silenc
       <Field label="Comment">
         <Text
           autofocus
-          placeholder="Why, for the others"
+          placeholder="Reason, for your team"
           value={comment}
           onText={(text) => onChange({ ...action, comment: text })}
         />
@@ -260,7 +260,7 @@ export const ChannelFields = ({ action, onChange }: FieldsProps<ActionOf<'add-ch
             onChange({ ...action, receiver: (currentTarget.value || undefined) as ChannelKind | undefined })
           }
         >
-          <option value="">As the URL shows</option>
+          <option value="">Detect from the URL</option>
           {Object.entries(RECEIVERS).map(([kind, { title }]) => (
             <option key={kind} value={kind}>
               {title}
@@ -278,7 +278,7 @@ export const ChannelFields = ({ action, onChange }: FieldsProps<ActionOf<'add-ch
 const VALUE_SOURCES = {
   sealed: { title: 'Sealed', hint: 'Only tasks get the value. It is never shown again.' },
   plain: { title: 'Plain', hint: 'For settings such as a domain, which any key of the stack file can use.' },
-  generated: { title: 'Generated', hint: 'A sealed password, unless the variable has a value already.' },
+  generated: { title: 'Generated', hint: 'Generates a sealed password. An existing value is kept.' },
 };
 
 export function VariableFields({ action, onChange }: FieldsProps<ActionOf<'set-variable'>>) {

@@ -69,7 +69,9 @@ const FORMS: { [Kind in Action['kind']]: Form<ActionOf<Kind>> } = {
     Fields: VariableFields,
     refusal: ({ name, value, source }) => {
       if (name.trim() === '') return 'The variable needs a name';
-      return source === 'sealed' && value === '' ? 'The variable needs a value. An empty one can be plain' : undefined;
+      return source === 'sealed' && value === ''
+        ? 'The variable needs a value. Only a plain variable can be empty'
+        : undefined;
     },
   },
   'remove-variable': {

@@ -46,7 +46,7 @@ export const PlanView = ({ plan: { changes, notes, warnings, isNothing, command 
     ))}
     {command !== '' && (
       <div class="plan-command">
-        <span class="soft small">The same in a shell</span>
+        <span class="soft small">Equivalent command</span>
         <Command text={command} />
       </div>
     )}

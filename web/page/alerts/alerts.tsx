@@ -24,7 +24,7 @@ export function AlertsView() {
     troubles && !isOld.value && <Status tone="good" word="No open problems" />
   );
   return (
-    <View title="Alerts" status={status} about="One message when something breaks, and one when it is over.">
+    <View title="Alerts" status={status} about="You get one alert when a problem starts, and one when it is resolved.">
       <Troubles troubles={troubles ?? []} />
       <div class="columns">
         <div class="column">

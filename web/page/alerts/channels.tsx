@@ -30,7 +30,7 @@ export function Channels() {
         {(channels) =>
           channels.length === 0 ? (
             <Empty icon={BellRing} title="Nobody gets alerts">
-              <p>One URL is enough: of ntfy, Slack, Discord, Telegram, a mail server, Alertmanager or any webhook.</p>
+              <p>Add the URL of ntfy, Slack, Discord, Telegram, a mail server, Alertmanager or any webhook.</p>
               <Add look="primary" />
               <Command text="swarm alert add URL" />
             </Empty>
@@ -43,8 +43,8 @@ export function Channels() {
               </ul>
               {channels.every(({ kind }) => kind !== 'deadman') && (
                 <p class="alerts-foot soft small">
-                  If all managers are down, none can say so. A channel of the kind “{RECEIVERS.deadman.title}” lets a
-                  service elsewhere notice that.
+                  If all managers are down, no alert can be sent. A channel of the kind “{RECEIVERS.deadman.title}” lets
+                  a remote service detect that.
                 </p>
               )}
             </>

@@ -16,7 +16,7 @@ const GROUPS: Record<DescribedRule['group'], string> = {
 };
 
 export const Rules = () => (
-  <Card title="Rules" aside={<span class="soft">They need no setup</span>} isFlush>
+  <Card title="Rules" aside={<span class="soft">Built in, no setup needed</span>} isFlush>
     <Answered answer={useAnswer('alerts.rules', {})} lines={16}>
       {({ rules, calm }) => (
         <>
@@ -43,7 +43,7 @@ export const Rules = () => (
             </table>
           ))}
           <p class="alerts-foot soft small">
-            The all-clear comes when nothing has been wrong for {calm}.{' '}
+            An alert is resolved when the problem has been gone for {calm}.{' '}
             <code class="inline">swarm update --alert-delay</code> scales all these times. The label{' '}
             <code class="inline">swarm.alerts.after=10m</code> sets them for one service.
           </p>

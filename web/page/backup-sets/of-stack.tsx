@@ -54,7 +54,7 @@ function Protection({ policy, lastGood, suspectAt, testedAt, hasFailedTest }: Pr
         ['Next', policy.nextAt && <Ago time={policy.nextAt} />],
         ['Schedule', policy.schedule ? <code>{policy.schedule}</code> : 'On request'],
         ['Target', policy.target],
-        ['Keeps', policy.keep],
+        ['Retention', policy.keep],
         ['Excluded', policy.excluded.join(', ')],
         ['Restore tested', <Tested key="tested" testedAt={testedAt} hasFailedTest={hasFailedTest} />],
         ['Test schedule', policy.testSchedule && <code>{policy.testSchedule}</code>],

@@ -27,7 +27,9 @@ export function StoredSets({ stack, version = '' }: { stack: string; version?: s
       {reads > 0 ? (
         <Sets key={`${reads} ${version}`} stack={stack} />
       ) : (
-        <p class="soft">A node reads the sets of all clusters from the target. An admin can restore any of them.</p>
+        <p class="soft">
+          Lists the backup sets in the target, including those of other clusters. An admin can restore any of them.
+        </p>
       )}
     </Card>
   );
@@ -50,7 +52,7 @@ const timeOf = ({ time, suspect }: StoredSet) => (
   </span>
 );
 
-const TIME: Column<StoredSet> = { header: 'Made', cell: timeOf };
+const TIME: Column<StoredSet> = { header: 'Created', cell: timeOf };
 
 /** A phone has no room for two columns. */
 const STACK_AND_TIME: Column<StoredSet> = {

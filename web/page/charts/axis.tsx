@@ -70,7 +70,7 @@ export function RangeChoice({ axis: { range, period } }: { axis: Axis }) {
         />
       </span>
       <Choice
-        label="Range of time"
+        label="Time range"
         value={isFollowing ? range.since : ''}
         options={SPANS.map(([since]) => [since, since] as const)}
         onChange={(since) => go(addressWith({ since, until: '' }))}
@@ -86,7 +86,7 @@ export function rangeText({ range, period: { from, to } }: Axis): string {
 
 export const InvalidRange = () =>
   (param('since') || param('until')) && !rangeInAddress() ? (
-    <Notice tone="warn">The address has no valid range of time in the past, so this is the usual one.</Notice>
+    <Notice tone="warn">The time range in the URL is invalid or not in the past, so the default is shown.</Notice>
   ) : null;
 
 export function useWidth(): [RefObject<HTMLDivElement | null>, number] {

@@ -37,7 +37,7 @@ export function UsageCard({ kind, name }: { kind: 'service' | 'stack' | 'node'; 
         <p class="soft small">
           {rangeText(axis)}.{' '}
           {isEmpty && range.until === ''
-            ? 'What runs is measured every minute. The first point appears within two minutes.'
+            ? 'Usage is measured every minute. The first point appears within two minutes.'
             : 'Drag across a chart to zoom.'}
         </p>
       </div>

@@ -189,7 +189,7 @@ function Settings({ variablesField }: { variablesField: Ref<HTMLTextAreaElement>
             onInput={({ currentTarget }) => (draft.name.value = currentTarget.value)}
           />
         </Field>
-        <Field label="Variables" hint="One on each line. They override .env.">
+        <Field label="Variables" hint="One NAME=value per line. These override .env.">
           <textarea
             ref={variablesField}
             class="code"
@@ -206,7 +206,7 @@ function Settings({ variablesField }: { variablesField: Ref<HTMLTextAreaElement>
           Return to the last good revision.
         </Option>
         <Option value={draft.prune} title="Prune">
-          Remove the services, secrets and configs that the files no longer have.
+          Remove the services, secrets and configs that are no longer in the files.
         </Option>
       </div>
     </Card>

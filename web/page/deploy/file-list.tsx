@@ -43,7 +43,9 @@ export function FileList() {
             Open a folder
           </Chooser>
         </div>
-        <p class="soft small">Or drop them on this page. Of a folder, only the files that the stack names are sent.</p>
+        <p class="soft small">
+          Or drop them on this page. From a folder, only the files that the stack refers to are uploaded.
+        </p>
       </div>
     </Card>
   );

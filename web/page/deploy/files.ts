@@ -90,10 +90,10 @@ export function withEarlier(files: readonly DraftFile[], file: DraftFile): reado
 export function whyTooMuch(sizes: readonly number[]): string {
   const { page_upload_bytes_max: bytes, page_upload_files_max: count } = limits;
   const advice = 'For more, use "swarm stack deploy"';
-  if (sizes.length > count) return `the page takes ${count} files at most. ${advice}`;
+  if (sizes.length > count) return `the web UI accepts at most ${count} files. ${advice}`;
   const sum = sizes.reduce((all, size) => all + size, 0);
   return sum > bytes
-    ? `the page takes files of ${bytesText(bytes)} together, and these have ${bytesText(sum)}. ${advice}`
+    ? `the web UI accepts at most ${bytesText(bytes)} in total, but these files have ${bytesText(sum)}. ${advice}`
     : '';
 }
 

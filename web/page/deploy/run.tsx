@@ -26,7 +26,7 @@ export interface RunProps {
 
 const SETBACKS: Record<Setback['is'], string> = {
   changed: 'This is the new plan.',
-  unknown: 'A deploy that has begun continues. This plan shows what is left.',
+  unknown: 'If the deploy has started, it continues. This plan shows the remaining changes.',
   refused: '',
 };
 
@@ -66,7 +66,7 @@ export function RunDialog(props: RunProps) {
   const hasBegun = phase === 'running' || phase === 'done';
   const footer = hasBegun ? (
     <>
-      <span class="deploy-aside soft small">It continues if you close this page.</span>
+      <span class="deploy-aside soft small">The deploy continues if you close this page.</span>
       <Button onClick={onClose}>Close</Button>
       <LinkButton look="primary" href={to.stack(stack)}>
         Open the stack
@@ -117,9 +117,7 @@ function Running({ lines, stored }: { lines: readonly Line[]; stored: Stored | u
       ) : stored.revision > 0 ? (
         <DeployProgress stack={stored.stack} revision={stored.revision} />
       ) : (
-        <Notice tone="good">
-          The changes are stored, without a revision. The stack shows how its tasks are doing.
-        </Notice>
+        <Notice tone="good">The changes are stored, without a revision. Open the stack to see its tasks.</Notice>
       )}
       {lines.map(
         ({ kind, text }, index) =>

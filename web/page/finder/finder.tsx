@@ -89,7 +89,7 @@ function Finder() {
         ))}
       </ul>
       <p role="status" class={found.length > 0 ? 'unseen' : 'soft'}>
-        {found.length > 0 ? countText(found.length, 'result') : 'Nothing has such a name.'}
+        {found.length > 0 ? countText(found.length, 'result') : 'No results.'}
       </p>
     </Modal>
   );

@@ -121,7 +121,7 @@ async function recover(token: string, refusal: string): Promise<void> {
   const answer = await check(token);
   if (attempt !== attempts) return;
   if (answer.is === 'refused') leave(refusal || answer.why);
-  else retry(answer.is === 'failed' ? answer.why : 'the server answers, but no WebSocket reaches it');
+  else retry(answer.is === 'failed' ? answer.why : 'the server responds, but the WebSocket connection fails');
 }
 
 function retry(why: string): void {

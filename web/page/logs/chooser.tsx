@@ -60,10 +60,10 @@ export function Chooser() {
       {found.length + removed.length === 0 && (
         <Card>
           {!isEmpty ? (
-            <Empty title="No service fits the filter" />
+            <Empty title="No service matches the filter" />
           ) : (
             <Empty icon={ScrollText} title="There are no services yet">
-              What their tasks print will appear here.
+              The logs of their tasks will appear here.
               <Command text="swarm service create --name web nginx" />
             </Empty>
           )}

@@ -78,7 +78,7 @@ function Log({ source }: { source: LogSource }) {
         </Card>
       ) : (
         <>
-          {problem && <Notice tone="warn">{problem}. The range of time in the address is not used.</Notice>}
+          {problem && <Notice tone="warn">{problem}. The time range in the URL is ignored.</Notice>}
           <Notices key={key} reader={reader} onRetry={readAgain} />
           <Panel
             reader={reader}
@@ -152,7 +152,7 @@ function Notices({ reader, onRetry }: { reader: Reader; onRetry: () => void }) {
       )}
       {notices.length > 0 && (
         <div class="logs-again">
-          <Button onClick={onRetry}>Ask again</Button>
+          <Button onClick={onRetry}>Try again</Button>
         </div>
       )}
     </Notice>

@@ -129,7 +129,7 @@ function Loaded({ reader: { lines }, shown }: { reader: Reader; shown: Rows | un
     <>
       {found !== undefined && `${found.toLocaleString('en')} of `}
       {countText(countOfLines(lines.all), 'line')}
-      {lines.hasOverflowed && ', which is all that a tab keeps'}
+      {lines.hasOverflowed && ' (the most that a tab can hold)'}
       {first && <span class="wide-only">, since {periodText(first.time, first.time)}</span>}
     </>
   );
@@ -159,7 +159,7 @@ function Nothing({ reader: { query, lines, subject, notices } }: { reader: Reade
   if (lines.all.length > 0)
     return (
       <Empty icon={SearchX} title="No line has this level">
-        Levels apply only to the lines in this tab. A search reads all kept lines.
+        The level filter applies only to the loaded lines. A search reads all kept lines.
       </Empty>
     );
   if (query.of === 'requests' && subject.value?.requests !== 'on')
@@ -180,8 +180,7 @@ function Nothing({ reader: { query, lines, subject, notices } }: { reader: Reade
     );
   return (
     <Empty icon={ScrollText} title={query.of === 'requests' ? 'No requests yet' : 'No lines yet'}>
-      {query.of === 'requests' ? 'What visitors ask for' : 'What the tasks write to stdout and stderr'} will appear
-      here.
+      {query.of === 'requests' ? 'HTTP requests' : 'What the tasks write to stdout and stderr'} will appear here.
     </Empty>
   );
 }

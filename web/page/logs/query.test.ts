@@ -17,9 +17,9 @@ test('log queries: a wrong range is named and not used, and a moment counts only
   assert.equal(asked({ since: '2h' }).query.since, '2026-01-02T10:00:00.000000000Z');
   const { query, problem } = asked({ since: '2h', until: 'soon' });
   assert.deepEqual([query.since, query.until], ['', '']);
-  assert.match(problem ?? '', /^"soon" is no time/);
+  assert.match(problem ?? '', /^"soon" is not a valid time/);
   assert.match(rangeProblem({ since: '1h', until: '2h' }, NOW) ?? '', /must begin before it ends/);
-  assert.match(rangeProblem({ since: '99999999999999', until: '' }, NOW) ?? '', /is no time/);
+  assert.match(rangeProblem({ since: '99999999999999', until: '' }, NOW) ?? '', /is not a valid time/);
   assert.equal(asked({ at: '2026-01-02T12:30:00.5+01:00', since: '1h' }).at, '2026-01-02T11:30:00.500000000Z');
   assert.equal(asked({ at: '2026-01-02T10:30:00Z', since: '1h' }).at, null);
   assert.equal(asked({ at: 'soon' }).at, null);

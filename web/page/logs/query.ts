@@ -40,7 +40,7 @@ export function rangeProblem({ since, until }: Range, now: Millis): string | und
     return text === '' || (at !== undefined && at >= 0 && at < LAST_MOMENT);
   };
   const wrong = [since, until].find((text) => !isTime(text));
-  if (wrong !== undefined) return `"${wrong}" is no time. Write 22:00, yesterday 22:00, 2026-01-31 22:00 or 2h`;
+  if (wrong !== undefined) return `"${wrong}" is not a valid time. Use 22:00, yesterday 22:00, 2026-01-31 22:00 or 2h`;
   const isEmpty = since !== '' && until !== '' && (momentOf(since, now) ?? 0) >= (momentOf(until, now) ?? 0);
   return isEmpty ? 'The range must begin before it ends' : undefined;
 }

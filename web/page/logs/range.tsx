@@ -32,11 +32,11 @@ export function RangeChoice() {
     <>
       <select
         class="logs-narrow"
-        aria-label="Range of time"
+        aria-label="Time range"
         value={isOther ? OTHER : range.since}
         onChange={({ currentTarget }) => choose(currentTarget.value)}
       >
-        {[...USUAL, [OTHER, 'Other range'] as const].map(([value, text]) => (
+        {[...USUAL, [OTHER, 'Custom range'] as const].map(([value, text]) => (
           <option key={value} value={value}>
             {text}
           </option>

@@ -53,7 +53,7 @@ export function Row(props: RowProps) {
           class="logs-origin clip"
           data-series={origin.series}
           {...(entry.is === 'request'
-            ? { title: `Taken by the proxy of ${origin.node}` }
+            ? { title: `Received by the proxy on ${origin.node}` }
             : {
                 href: addressWith({ task: origin.id }),
                 tabIndex: -1,
@@ -94,7 +94,7 @@ function Output({ line, rest = [], search, isOpen, onToggle }: RowProps) {
           <div key={id}>
             <Text raw={each.text} search={search} most={isOpen ? Infinity : SHORT_LENGTH} />
             {each.is !== 'event' && each.cutBytes !== undefined && (
-              <span class="logs-remark"> {bytesText(each.cutBytes)} more are left out</span>
+              <span class="logs-remark"> {bytesText(each.cutBytes)} more are truncated</span>
             )}
           </div>
         ))}

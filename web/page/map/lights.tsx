@@ -14,7 +14,7 @@ const stacks = () => [...groupBy(roster.value, ({ stack }) => stack)];
 
 export function LightButtons() {
   return (
-    <div class="map-lights" role="group" aria-label="Light up the tasks of">
+    <div class="map-lights" role="group" aria-label="Highlight the tasks of">
       {stacks().map(([stack, members]) => (
         <div key={stack} class="map-stack">
           {stack && (
@@ -77,8 +77,8 @@ export function LightField() {
         class="map-control"
         type="search"
         list={LIST_ID}
-        aria-label="Light up a service or stack"
-        placeholder="Light up a service"
+        aria-label="Highlight a service or stack"
+        placeholder="Highlight a service"
         autocomplete="off"
         spellcheck={false}
         value={stack ? STACK + stack : service}

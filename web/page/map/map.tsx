@@ -102,8 +102,8 @@ function Content({ isTable }: { isTable: boolean }) {
   const { places, placeless } = arrange(nodes.all(), tasks.all(), query ? sieveOf(query) : undefined);
   if (places.length + placeless.length === 0)
     return (
-      <Empty icon={SearchX} title="Nothing fits this filter">
-        <p>It looks at the names, roles, states and labels of nodes, and at the names and states of tasks.</p>
+      <Empty icon={SearchX} title="Nothing matches this filter">
+        <p>The filter searches the names, roles, states and labels of nodes, and the names and states of tasks.</p>
         <Button onClick={() => setParams({ q: '' })}>Show everything</Button>
       </Empty>
     );

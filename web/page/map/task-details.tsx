@@ -43,8 +43,8 @@ function TaskDialog({ id }: { id: string }) {
       footer={data && data.service !== '' && <Links task={data} />}
     >
       {failure?.code === 'NOT_FOUND' ? (
-        <Empty title="The managers do not have this task">
-          They keep the last few tasks of each slot, and none of a slot or a service that was removed.
+        <Empty title="Task not found">
+          The managers keep only the last few tasks of each slot, and none of removed slots or services.
         </Empty>
       ) : (
         <Answered answer={answer} lines={8}>
@@ -107,7 +107,7 @@ function Body({ task }: { task: Details }) {
                 <NodeLink id={nodeId} />
                 {!isExplained && (
                   <Button look="quiet" onClick={() => setAsked(true)}>
-                    Why there?
+                    Why this node?
                   </Button>
                 )}
               </span>

@@ -67,7 +67,7 @@ function Waiting({ serviceId, tasks }: { serviceId: string; tasks: readonly Task
         </p>
       </div>
       <Button icon={isOpen ? ChevronUp : ChevronDown} aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
-        Reason of each node
+        Reasons by node
       </Button>
       {isOpen && <Answered answer={answer}>{({ verdicts }) => <Verdicts verdicts={verdicts} />}</Answered>}
     </li>

@@ -36,7 +36,7 @@ export function Verdicts({ verdicts }: Pick<Explanation, 'verdicts'>) {
   const first = <T,>(items: T[], most: number): T[] => (isWhole ? items : items.slice(0, most));
   return (
     <div class="why">
-      <ul aria-label="What speaks against each node">
+      <ul aria-label="Why each node can or cannot run the task">
         {first(verdicts, VERDICTS_MAX).map(({ nodeIds, says, fits }) => (
           <li key={nodeIds[0]} data-tone={fits ? 'good' : 'idle'}>
             {fits ? <Check /> : <X />}

@@ -84,7 +84,7 @@ const USER_COLUMNS: Column<NetworkDetail['users'][number]>[] = [
       </a>
     ),
   },
-  { header: 'Other names', class: 'soft', cell: ({ aliases }) => aliases.join(', ') },
+  { header: 'Aliases', class: 'soft', cell: ({ aliases }) => aliases.join(', ') },
   {
     header: 'Virtual address',
     cell: ({ address }) => (address ? <AddressList addresses={[address]} /> : <span class="soft">none</span>),
@@ -107,7 +107,7 @@ const KINDS: Record<Holder['kind'], string> = {
   container: 'Container',
   node: 'Node',
   gateway: 'Gateway',
-  range: 'For containers run by hand',
+  range: 'For standalone containers',
 };
 
 function HolderName({ kind, id, name }: Holder) {

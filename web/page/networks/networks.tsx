@@ -49,7 +49,9 @@ export function NetworksView() {
               <Empty title="No network matches the filter" />
             ) : (
               <Empty icon={Network} title="No networks yet">
-                <p>Services in the same network reach each other by name, on any node. A stack gets one by itself.</p>
+                <p>
+                  Services in the same network reach each other by name, on any node. Each stack gets one automatically.
+                </p>
                 <Command text="swarm network create NAME" />
               </Empty>
             );

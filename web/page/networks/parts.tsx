@@ -7,8 +7,8 @@ import { Meter, Status, Tag } from '../ui/status.js';
 export const FLAGS: Record<NetworkFlag, string> = {
   ingress: 'It carries the ports that services publish on all nodes.',
   encrypted: 'Its traffic between nodes is encrypted.',
-  internal: 'It has no way to the outside.',
-  attachable: 'Containers that are run by hand may join it.',
+  internal: 'It has no external connectivity.',
+  attachable: 'Standalone containers can attach to it.',
 };
 
 function Trouble({ name }: { name: string }) {

@@ -30,12 +30,12 @@ export const About = ({ node, details }: { node: NodeSummary; details: CallState
             ['Engine labels', tags(labelsOf(known.engineLabels))],
             ['Tasks may use', tags(known.allowed)],
             ['Hostname', known.hostname !== node.name && known.hostname],
-            ['Remark', known.message],
+            ['Status message', known.message],
             ['Went down', known.downSince && <Ago time={known.downSince} />],
-            ['Manager at', known.managerAddress],
-            ['swarmd', node.version || <span class="soft">too old to say</span>],
+            ['Manager address', known.managerAddress],
+            ['swarmd', node.version || <span class="soft">unknown (old version)</span>],
             ['Engine', known.engineVersion],
-            ['Certificate ends', known.certificateEnd && <Ago time={known.certificateEnd} />],
+            ['Certificate expires', known.certificateEnd && <Ago time={known.certificateEnd} />],
             ['Joined', <Ago time={known.joinedAt} />],
             ['Id', <code>{node.id}</code>],
           ]}
@@ -48,7 +48,7 @@ export const About = ({ node, details }: { node: NodeSummary; details: CallState
 export function Shortcomings({ texts }: { texts: readonly string[] }) {
   if (texts.length === 0) return null;
   return (
-    <Card title="What its host lacks">
+    <Card title="Host issues">
       <ul class="node-shortcomings">
         {texts.map((text) => (
           <li key={text}>
@@ -60,7 +60,7 @@ export function Shortcomings({ texts }: { texts: readonly string[] }) {
         ))}
         <li class="soft small">
           <span>
-            <code class="inline">swarm check</code> on that host looks again.
+            <code class="inline">swarm check</code> on that host checks again.
           </span>
         </li>
       </ul>

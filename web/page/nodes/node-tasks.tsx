@@ -58,8 +58,8 @@ export function NodeTasks({ node }: { node: NodeSummary }) {
         <Empty title="No tasks">
           {node.isUp && node.availability === 'active' && (
             <p>
-              It gets some when a service needs new ones. <code class="inline">swarm service rebalance</code> moves
-              tasks here.
+              This node gets tasks when a service needs new ones. <code class="inline">swarm service rebalance</code>{' '}
+              moves tasks here.
             </p>
           )}
         </Empty>

@@ -77,7 +77,7 @@ function OneNode({ node }: { node: NodeSummary }) {
       <div class="node-parts">
         <div class="column">
           <NodeTasks node={node} />
-          <RecentCard title="Lately" subject={node.name} />
+          <RecentCard title="Recent events" subject={node.name} />
         </div>
         <div class="column">
           <About node={node} details={details} />

@@ -32,8 +32,8 @@ export function NodesView() {
         {shown.length > 0 ? (
           <NodeTable nodes={shown} />
         ) : (
-          <Empty icon={SearchX} title="No node fits this filter">
-            It looks at names, addresses, roles, states, labels and versions.
+          <Empty icon={SearchX} title="No node matches this filter">
+            The filter searches names, addresses, roles, states, labels and versions.
           </Empty>
         )}
       </Card>

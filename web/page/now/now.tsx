@@ -56,7 +56,7 @@ export function Now() {
 }
 
 function verdictOf(known: Health | undefined): Standing {
-  if (!known) return { tone: 'idle', word: 'Asking the managers' };
+  if (!known) return { tone: 'idle', word: 'Loading the cluster status' };
   const [worst] = known.troubles;
   if (worst) return { tone: toneOfTrouble(worst), word: countText(known.troubles.length, 'problem') };
   return isOld.value ? { tone: 'idle', word: 'All was well' } : { tone: 'good', word: 'All is well' };

@@ -145,7 +145,8 @@ const lastError = ({ certificate }: RouteSummary) =>
 
 function noteOf(route: RouteSummary) {
   const { closed, closedOn } = route;
-  const tooOld = closedOn.length > 0 && `it answers 503 on ${someOf(closedOn)}, where swarm-ts is too old for rules`;
+  const tooOld =
+    closedOn.length > 0 && `it answers 503 on ${someOf(closedOn)}, where swarm-ts is too old for route rules`;
   const why = closed || tooOld;
   return why ? <Sentence text={why} /> : lastError(route);
 }

@@ -23,7 +23,7 @@ export function About({ service, details }: { service: ServiceSummary; details: 
           ['Autoscale', autoscale && <Scaling {...autoscale} />],
           ['Schedule', schedule && <Times {...schedule} what="run" />],
           ['Last run', details.lastRun && <Ago time={details.lastRun} />],
-          ['New images', autoUpdate && <Times {...autoUpdate} what="check" />],
+          ['Auto-update', autoUpdate && <Times {...autoUpdate} what="check" />],
           ['Ports', lines(details.ports, (port) => <Published {...port} />)],
           ['Depends on', lines(details.dependsOn, (other) => <Named {...other} kind="service" />)],
           ['Networks', lines(details.networks, (network) => <Named {...network} kind="network" />)],

@@ -51,7 +51,7 @@ export function ProgressCard({ service, progress }: { service: ServiceSummary; p
         {bars.length > 0 ? (
           <Waterfall progress={progress} />
         ) : (
-          isOver && <p class="soft">It needed no new tasks, or the managers no longer keep them.</p>
+          isOver && <p class="soft">No tasks were created, or they are no longer in the task history.</p>
         )}
       </div>
     </Card>

@@ -51,23 +51,23 @@ export function Revisions({ service }: { service: ServiceSummary }) {
 }
 
 const OUTCOMES: Record<Revision['outcome'], Standing> = {
-  well: { tone: 'good', word: 'Ran well' },
+  well: { tone: 'good', word: 'Stable' },
   failed: { tone: 'warn', word: 'Failed' },
-  untried: { tone: 'idle', word: 'Not proven' },
+  untried: { tone: 'idle', word: 'Not verified' },
 };
 
 /** `trouble`: what is wrong with the service now, if this is its present version. */
 function standingOf({ outcome, hasRelapsed }: Revision, trouble: Standing | undefined): Standing {
-  if (hasRelapsed) return { tone: trouble?.tone ?? 'warn', word: 'Ran well, then crashed' };
+  if (hasRelapsed) return { tone: trouble?.tone ?? 'warn', word: 'Stable, then crashed' };
   if (outcome === 'well' && trouble)
-    return { tone: trouble.tone, word: `Ran well, but now: ${trouble.word.toLowerCase()}` };
+    return { tone: trouble.tone, word: `Stable, but now: ${trouble.word.toLowerCase()}` };
   return outcome === 'failed' && trouble ? { ...OUTCOMES.failed, tone: trouble.tone } : OUTCOMES[outcome];
 }
 
 function storyOf({ cause, author, restores }: Revision): string {
   const by = author && ` by ${author}`;
   const stories = {
-    found: 'As it was found',
+    found: 'Existed before the history began',
     created: `Created${by}`,
     updated: `Updated${by}`,
     auto_updated: 'Updated automatically',

@@ -66,7 +66,7 @@ export function ServiceView({ name }: { name: string }) {
         </div>
         <div class="column">
           <About service={service} details={details.data} />
-          <RecentCard title="Lately" subject={name} most={5} />
+          <RecentCard title="Recent events" subject={name} most={5} />
         </div>
       </div>
       <UsageCard kind="service" name={name} />

@@ -33,7 +33,7 @@ export function Slots({ service, more }: { service: ServiceSummary; more: Servic
   const titles = {
     canary: ['Canaries', service.image],
     current: [isBack ? 'Earlier version' : 'New version', service.image],
-    old: [isBack ? 'Version that is undone' : 'Old version', more.oldImages.join(', ')],
+    old: [isBack ? 'Version being rolled back' : 'Old version', more.oldImages.join(', ')],
   };
   const isMixed = all.some(({ version }) => version !== 'current');
   const count = `${service.up} of ${service.wanted} ${isJob(service) ? 'done' : 'up'}`;

@@ -59,9 +59,9 @@ function TrialCard({ trial: { service, stable, canary, abort }, isInOwnView }: {
         <div class="column tight">
           <p class="soft small">
             {!canary
-              ? 'It has no route, so its requests are not counted.'
+              ? 'This service has no route, so its requests are not counted.'
               : sides
-                ? `The figures are of the last ${spanText(canary.seconds * 1000)}.`
+                ? `The figures cover the last ${spanText(canary.seconds * 1000)}.`
                 : 'No requests are counted yet.'}
             {abort?.stack && ` An abort rolls back all of stack ${abort.stack}.`}
           </p>

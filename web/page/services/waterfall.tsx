@@ -11,14 +11,11 @@ import { arrivalOf, startOf, ticksOf, tookText } from './ruler.js';
 
 const STAGES: Record<Stage, readonly [word: string, meaning: string]> = {
   waiting: ['Waiting', 'For a node, an address or another service'],
-  placed: ['Placed', 'It has a node, which has not begun yet'],
+  placed: ['Placed', 'Assigned to a node, which has not started on it yet'],
   pulling: ['Pulling', 'Its node gets the image, and creates the container'],
-  queued: ['Queued', 'For its turn: until the old task has stopped, or a delay is over'],
+  queued: ['Queued', 'For the old task to stop, or for a delay to end'],
   starting: ['Starting', 'Until its container runs, and is healthy'],
-  unknown: [
-    'Getting ready',
-    'Waiting, pulling and starting. They are known apart only if a page was open at that time',
-  ],
+  unknown: ['Getting ready', 'Waiting, pulling and starting. These are timed separately only while the web UI is open'],
   running: ['Running', 'It runs, and has passed its checks'],
 };
 

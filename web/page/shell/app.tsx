@@ -52,7 +52,7 @@ function CurrentView() {
     return (
       <View title="Not found">
         <Empty icon={MapPinOff} title="There is no view at this address">
-          <LinkButton href="/">Go to the first one</LinkButton>
+          <LinkButton href="/">Go to the start page</LinkButton>
         </Empty>
       </View>
     );
@@ -69,7 +69,7 @@ function CurrentView() {
     return (
       <View title={name ?? place.title}>
         {outage.value ? (
-          <Empty title="There is nothing to show yet">The page keeps trying.</Empty>
+          <Empty title="There is nothing to show yet">Retrying automatically.</Empty>
         ) : (
           <Loading lines={6} />
         )}
@@ -84,7 +84,7 @@ function Guarded({ children }: { children: ComponentChildren }) {
   if (!error) return <>{children}</>;
   return (
     <View title="Something went wrong">
-      <Empty title="This view has a fault. The cluster is not affected">
+      <Empty title="This view has crashed. The cluster is not affected">
         <pre class="output">{error.message}</pre>
         <Button onClick={reset}>Try again</Button>
       </Empty>

@@ -33,14 +33,14 @@ export function Banner() {
             {isOld.value && (
               <>
                 <strong>{isLoaded.value ? 'This may be out of date.' : 'The cluster cannot be read.'}</strong>{' '}
-                <Sentence text={why} /> The page keeps trying.
+                <Sentence text={why} /> Retrying automatically.
               </>
             )}
           </span>
           {since !== null && (
             <>
               {' '}
-              Last known to be right: <Ago time={since} />.
+              Last updated: <Ago time={since} />.
             </>
           )}
         </p>

@@ -16,15 +16,18 @@ export function Gate() {
         <h1>{title}</h1>
         {'why' in link && link.why !== '' && (
           <Notice tone="warn">
-            <Sentence text={link.why} /> {link.is === 'lost' && 'The page keeps trying.'}
+            <Sentence text={link.why} /> {link.is === 'lost' && 'Retrying automatically.'}
           </Notice>
         )}
         {link.is === 'signed-out' && (
           <>
-            <p class="soft">There are no passwords. Somebody who may use a manager makes a link, which works once.</p>
+            <p class="soft">
+              There are no passwords. Anyone with access to a manager can create a one-time sign-in link.
+            </p>
             <div class="column tight">
               <p>
-                If <code class="inline">swarm ui</code> serves this page, press Enter there. If the team's managers do:
+                If <code class="inline">swarm ui</code> serves this page, press Enter there. If the managers serve it,
+                run:
               </p>
               <Command text="swarm ui token NAME --role view" />
             </div>

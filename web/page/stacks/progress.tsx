@@ -17,7 +17,7 @@ import { keyIn, originText } from './standing.js';
 const SERVICES_MAX = 20;
 
 const PHASES: Record<ServiceProgress['phase'], Standing> = {
-  queued: { tone: 'idle', word: 'Not begun' },
+  queued: { tone: 'idle', word: 'Not started' },
   waiting: { tone: 'busy', word: 'Under way' },
   awaits_promotion: { tone: 'busy', word: 'Waits for a promotion' },
   done: { tone: 'good', word: 'Done' },

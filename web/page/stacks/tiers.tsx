@@ -67,7 +67,7 @@ function Tier({ members, ...shared }: Shared & { members: readonly Member[] }) {
       {members.length > most && (
         <li class="stacks-more">
           <Button look="quiet" onClick={() => setMost(most + MEMBERS_MAX)}>
-            Show more of the other {members.length - most}
+            Show more of the remaining {members.length - most}
           </Button>
         </li>
       )}

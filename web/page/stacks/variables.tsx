@@ -21,7 +21,7 @@ export function Variables({ stack }: { stack: string }) {
       <Answered answer={answer} lines={1}>
         {(variables) =>
           variables.length === 0 ? (
-            <p class="soft">The cluster keeps none, so each deploy brings its own.</p>
+            <p class="soft">No variables are stored, so each deploy supplies its own.</p>
           ) : (
             <Table label="Variables" columns={columnsOf(stack)} rows={variables} keyOf={({ name }) => name} />
           )
@@ -40,7 +40,7 @@ const columnsOf = (stack: string): readonly Column<VariableStanding>[] => [
     cell: ({ users, pending }) => [...users, ...pending.map((name) => `${name} (pending)`)].join(', '),
   },
   {
-    header: 'Set',
+    header: 'Last changed',
     class: 'wide-only',
     cell: ({ set_at, author }) => (
       <>

@@ -31,7 +31,7 @@ export function RecentCard({ title, subject = '', kind = '', most = 6 }: RecentP
         {({ happenings }) =>
           happenings.length === 0 ? (
             <Empty icon={History} title="Nothing has happened">
-              What happens appears here at once, and changes stay for 90 days.
+              Events appear here as they happen. Changes are kept for 90 days.
             </Empty>
           ) : (
             <ul class="story">

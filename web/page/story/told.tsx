@@ -7,7 +7,7 @@ import { dateText, secondText } from './times.js';
 import { toneOf } from './tone.js';
 
 const ICONS = { changes: CircleSmall, nodes: Server, tasks: CircleSmall, alerts: Bell, gap: CircleHelp };
-const WORDS = { bad: 'Wrong now: ', warn: 'Went wrong: ', good: '', busy: '', idle: '' };
+const WORDS = { bad: 'Current problem: ', warn: 'Past problem: ', good: '', busy: '', idle: '' };
 
 /** The symbol and the words of a happening, for an element of the class `story-line`. */
 export function Told({ happening, hasNote }: { happening: Happening; hasNote: boolean }) {

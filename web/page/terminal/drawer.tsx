@@ -50,7 +50,7 @@ export function Drawer() {
             <Button
               look="quiet"
               icon={Speech}
-              label="Support a screen reader"
+              label="Screen reader mode"
               aria-pressed={isForScreenReader.value}
               onClick={() => (isForScreenReader.value = !isForScreenReader.value)}
             />

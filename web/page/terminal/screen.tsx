@@ -75,7 +75,7 @@ function End({ tab, state }: { tab: ShellTab; state: Extract<ShellState, { is: '
       <ToneIcon tone={toneOfShell(state)} />
       <p>
         {state.is === 'exited' ? `The shell has ended with exit code ${state.code}.` : <Sentence text={state.why} />}
-        {!task && ' The task does not run.'}
+        {!task && ' The task is not running.'}
       </p>
       {task && (
         <Button icon={RotateCw} disabled={status.value.is !== 'open'} onClick={() => openShell(targetOf(task), tab)}>

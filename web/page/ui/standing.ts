@@ -15,11 +15,11 @@ export const toneOfTrouble = ({ severity }: Trouble): Tone => (severity === 'cri
 export const WORDS_OF_RULES: Record<string, string> = {
   clock_wrong: 'Clock wrong',
   node_down: 'Down',
-  nodes_silent: 'Silent',
+  nodes_silent: 'Not responding',
   node_unreachable: 'Unreachable',
   manager_unreachable: 'Unreachable',
   runtime_unavailable: 'Runtime down',
-  engine_rules_missing: 'Rules flushed',
+  engine_rules_missing: 'Firewall flushed',
   route_diverted: 'Traffic diverted',
   firewall_refused: 'Rules refused',
   network_failed: 'Network failed',
@@ -43,12 +43,12 @@ export const WORDS_OF_RULES: Record<string, string> = {
   crash_loop: 'Crashing',
   job_failed: 'Failed',
   older_data: 'Older data',
-  directory_conflict: 'Second server',
+  directory_conflict: 'Directory conflict',
   awaits_data: 'Waits for data',
   no_task: 'Down',
   too_few_tasks: 'Too few tasks',
   update_blocked: 'Update blocked',
-  task_pending: 'No place',
+  task_pending: 'Unschedulable',
   most_requests_fail: 'Requests fail',
   some_requests_fail: 'Some requests fail',
   update_paused: 'Update paused',
@@ -58,7 +58,7 @@ export const WORDS_OF_RULES: Record<string, string> = {
   site_certificate_missing: 'No certificate',
   deploy_failed: 'Deploy failed',
   deploy_faulty: 'Faulty release',
-  deploy_half_aborted: 'Half a release',
+  deploy_half_aborted: 'Partly rolled back',
   deploy_rolled_back: 'Rolled back',
   volume_unanswered: 'Waits for nodes',
   volume_missing: 'Data missing',
@@ -75,7 +75,7 @@ export const WORDS_OF_RULES: Record<string, string> = {
   backup_gap: 'Gap in backups',
   backup_base_missing: 'No base backup',
   database_replaced: 'Database replaced',
-  backup_log_behind: 'Log not stored',
+  backup_log_behind: 'WAL archive behind',
   backup_suspect: 'Backup suspect',
   backup_failed: 'Backup failed',
   backup_overdue: 'Backup overdue',
@@ -84,17 +84,17 @@ export const WORDS_OF_RULES: Record<string, string> = {
   backup_password_shared: 'Password shared',
   network_overlap: 'Subnet overlaps',
   network_full: 'Nearly full',
-  dns_stale: 'Dead address',
+  dns_stale: 'Stale DNS record',
   dns_denied: 'Credential refused',
-  dns_failing: 'Provider fails',
-  dns_name_failed: 'Name not written',
+  dns_failing: 'Provider failing',
+  dns_name_failed: 'DNS update failed',
 };
 
 /** Undefined: the rules find nothing. */
 export function troubleWith(kind: Subject, name: string, troubles = troublesOf(kind, name)): Standing | undefined {
   const [trouble] = troubles;
   const rule = trouble?.problems.find(({ labels }) => labels[kind] === name)?.rule ?? '';
-  return trouble && { tone: toneOfTrouble(trouble), word: WORDS_OF_RULES[rule] ?? 'Needs a look' };
+  return trouble && { tone: toneOfTrouble(trouble), word: WORDS_OF_RULES[rule] ?? 'Needs attention' };
 }
 
 /** The same, for a part of it that only some rules are about. */

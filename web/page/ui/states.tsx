@@ -30,7 +30,7 @@ export function Failed({ failure: { code, message, isPassing } }: { failure: Fai
   return (
     <Empty icon={isMissing ? SearchX : CircleAlert} title={isMissing ? 'Not found' : 'This cannot be shown now'}>
       <p>
-        <Sentence text={message} /> {isPassing && 'The page keeps trying.'}
+        <Sentence text={message} /> {isPassing && 'Retrying automatically.'}
       </p>
     </Empty>
   );

@@ -14,10 +14,10 @@ import { Tested } from './operations.js';
 
 const METHODS = {
   unset: '',
-  stop: 'The tasks stop for a short second pass.',
+  stop: 'Files are copied, then the tasks stop briefly for a second pass.',
   dump: 'The output of a command is stored.',
   live: 'The files are read while they change.',
-  postgres: 'PostgreSQL is stored with its log.',
+  postgres: 'A PostgreSQL base backup, with WAL archiving.',
 };
 
 export function Backups({ volume }: { volume: VolumeDetail }) {
@@ -52,7 +52,7 @@ export function Backups({ volume }: { volume: VolumeDetail }) {
             ['Schedule', !policy ? 'Off' : policy.schedule ? <code>{policy.schedule}</code> : 'On request'],
             ['Target', policy?.target],
             ['Method', policy && METHODS[policy.method]],
-            ['Keeps', policy?.keep],
+            ['Retention', policy?.keep],
             ['Checked', checkedAt && <Ago time={checkedAt} />],
             ['Restore tested', <Tested key="tested" {...volume} />],
             ['Test schedule', tests && <code>{tests.schedule}</code>],
@@ -73,7 +73,7 @@ const Moments = ({ from, until }: Span) => (
 
 const Lag = ({ stored, received }: { stored: string; received: string }) => (
   <>
-    The target has all up to <Ago time={stored} />
+    The target has everything up to <Ago time={stored} />
     {received > stored && (
       <>
         , and the receiver up to <Ago time={received} />
@@ -92,7 +92,7 @@ const COLUMNS: Column<Backup>[] = [
       </span>
     ),
   },
-  { header: 'Made', cell: ({ time }) => <Ago time={time} /> },
+  { header: 'Created', cell: ({ time }) => <Ago time={time} /> },
   { header: 'Kind', class: 'soft wide-only', cell: ({ kind }) => kind },
   { header: 'Node', class: 'soft', cell: ({ node }) => node },
   { header: 'Size', class: 'number', cell: ({ bytes }) => bytesText(bytes) },
@@ -136,7 +136,7 @@ const Unprotected = () => (
   <Card title="Backups">
     <Empty icon={Archive} title="This volume has no backups">
       <p>
-        Create a place for them. Then give the volume <code class="inline">x-backup</code> in its stack file.
+        Create a backup target. Then give the volume <code class="inline">x-backup</code> in its stack file.
       </p>
       <Command text="swarm volume target create --help" />
     </Empty>

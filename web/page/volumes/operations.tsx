@@ -25,7 +25,7 @@ export const UnderWay = ({ operation: { kind, text, share, requestedAt }, subjec
         </strong>
         <span>{text}</span>
         <span class="push soft small">
-          begun <Ago time={requestedAt} />
+          started <Ago time={requestedAt} />
         </span>
         {children}
       </div>
@@ -60,7 +60,7 @@ const HISTORY: Column<Operation>[] = [
     ),
   },
   { header: 'Result', cell: ({ state }) => <Status {...RESULTS[state]} /> },
-  { header: 'Begun', class: 'number soft', cell: ({ requestedAt }) => <Ago time={requestedAt} /> },
+  { header: 'Started', class: 'number soft', cell: ({ requestedAt }) => <Ago time={requestedAt} /> },
 ];
 
 export const History = ({ operations, ...paging }: { operations: readonly Operation[]; most?: number }) =>

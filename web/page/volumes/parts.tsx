@@ -11,7 +11,7 @@ export const OPERATIONS: Record<Operation['kind'], { noun: string; doing: string
   failover: { noun: 'Failover', doing: 'Failing over' },
   backup: { noun: 'Backup', doing: 'Backing up' },
   restore: { noun: 'Restore', doing: 'Restoring' },
-  test: { noun: 'Test of a restore', doing: 'Testing a restore' },
+  test: { noun: 'Restore test', doing: 'Testing a restore' },
 };
 
 export function standingOfVolume({ id, operation, home, isInUse, hasDriver }: VolumeSummary): Standing {

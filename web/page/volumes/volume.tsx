@@ -69,7 +69,7 @@ function Data({ volume: { home, isMissing, hasDriver, services, tasks, onLoss, s
       <Facts
         facts={[
           ['True copy', hasDriver ? 'It has a driver or options, so every node may reach its data.' : place],
-          ['Services', services.length > 0 ? <ServiceLinks services={services} /> : 'None uses it.'],
+          ['Services', services.length > 0 ? <ServiceLinks services={services} /> : 'No service uses it.'],
           [
             'Tasks',
             tasks.length > 0 && (
@@ -108,7 +108,7 @@ const Replication = ({ home, standby }: Pick<VolumeDetail, 'home' | 'standby'>) 
 const COPY_STATES = {
   stale: 'Another copy has replaced it. "swarm volume rm" can remove it',
   split: 'It may have data that the true copy lacks',
-  copied: 'A user has put it there, and no task has run since',
+  copied: 'A user copied it there, and no task has run since',
 };
 
 const Copies = ({ copies }: Pick<VolumeDetail, 'copies'>) => (

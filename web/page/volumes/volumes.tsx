@@ -74,7 +74,7 @@ export function VolumesView() {
       <p class="soft small">
         <Sentence
           text={
-            'These are the named local volumes that services have mounted. "swarm volume ls" asks the nodes for all others, and for sizes'
+            'These are the named local volumes that services have mounted. "swarm volume ls" also lists all other volumes, and sizes'
           }
         />
       </p>

@@ -28,7 +28,7 @@ test('actions: scale, set-image, restart and roll-back store what their commands
   const scaled = await act({ kind: 'scale', service: 'app', replicas: 2 }, rest);
   assert.equal(scaled.command, 'swarm service scale app=2');
   assert.deepEqual(linesOf(scaled), ['deploy.replicas: 1 > 2', 'starts 1 task']);
-  assert.deepEqual(scaled.notes, ['the next deploy of stack shop sets what its file says']);
+  assert.deepEqual(scaled.notes, ['the next deploy of stack shop applies the value from its file again']);
 
   const restarted = await act({ kind: 'restart', service: 'app' }, rest);
   assert.match(linesOf(restarted).join('\n'), /^restarts 2 tasks: app\.1 on n\d, app\.2 on n\d$/);
@@ -54,7 +54,7 @@ test('actions: a plan says when there is nothing to do, and why an action cannot
   assert.deepEqual([same.isNothing, same.notes], [true, ['service app has 2 replicas already']]);
   assert.ok((await tab.ask('action.plan', { kind: 'roll-back', service: 'app', revision: 1 })).isNothing);
   const huge = await tab.ask('action.plan', { kind: 'scale', service: 'app', replicas: 900_000 });
-  assert.deepEqual(huge.warnings, ['these are too many tasks to tell whether they fit']);
+  assert.deepEqual(huge.warnings, ['there are too many tasks to check whether they fit']);
   for (const [action, code] of [
     [{ kind: 'scale', service: 'agent', replicas: 2 }, 'USAGE'],
     [{ kind: 'scale', service: 'gone', replicas: 2 }, 'NOT_FOUND'],
@@ -86,7 +86,7 @@ test('actions: canaries of a service and of a stack are promoted', async (t) => 
   ] as const) {
     await both((each) => each.begin([shop('app', image, more), shop('db', 'db:1')]).then(() => rest(each)));
     const lines = linesOf(await act(action, (each) => each.finish()));
-    assert.match(lines.join('\n'), /^image: app:\d > app:\d\nthe canaries take over.*\nrestarts 1 task/);
+    assert.match(lines.join('\n'), /^image: app:\d > app:\d\nthe canaries replace the old tasks.*\nrestarts 1 task/);
     const images = world.wanted(world.named('app').id).map(({ spec }) => spec.container_spec.image);
     assert.deepEqual(images, [image, image]);
   }
@@ -170,7 +170,7 @@ test('actions: the plan of a move names its node, and the volumes and tasks that
   assert.deepEqual(lines, [
     'node: h1 > h2',
     'copies the data while its tasks run',
-    'takes along what its tasks also need: journal',
+    'also moves the other volumes that its tasks need: journal',
     'stops 1 task for a last pass, then continues on h2: db.1',
   ]);
   assert.deepEqual(linesOf(await act(move(' h2 '))), lines);

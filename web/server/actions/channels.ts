@@ -38,7 +38,7 @@ export const channelKinds: Kinds<'add-channel' | 'test-channel' | 'remove-channe
       return {
         plan: planOf(swarm('alert', 'add', ...flags), null, {
           changes: [change('create', 'channel', given, { why: given === '' ? 'named after its kind' : '', effects })],
-          notes: ['the URL is kept like a secret, and nothing shows it again. The command asks for it'],
+          notes: ['the URL is stored as a secret, and is never shown again. The command prompts for it'],
         }),
         async run() {
           const request = { url: address, name: given, kind, signing_secret: '', ca_certificate: '' };
@@ -58,7 +58,7 @@ export const channelKinds: Kinds<'add-channel' | 'test-channel' | 'remove-channe
     shape: v.object({ kind: v.literal('test-channel'), channel: name }),
     async prepare({ channel: ref }, context) {
       const { state } = named(await listChannels(context), ref);
-      const again = state === 'stopped' ? ['the channel gets alerts again if it arrives'] : [];
+      const again = state === 'stopped' ? ['if the test message arrives, the channel gets alerts again'] : [];
       return {
         plan: planOf(swarm('alert', 'test', ref), null, {
           notes: [`a manager sends a test message to ${ref}. All who read this channel will see it`, ...again],

@@ -33,7 +33,7 @@ export const nodeKinds: Kinds<'set-availability'> = {
     async prepare({ node: ref, availability, moveVolumes = false }, context) {
       const { cluster, call } = context;
       if (moveVolumes && availability !== 'drain')
-        throw swarmError('USAGE', { why: 'volumes move along only with a drain' });
+        throw swarmError('USAGE', { why: 'volumes can be moved only with a drain' });
       const node = await cluster.getNode({ ref }, call);
       const shown = nodeName(node);
       const { state, done, note } = WORDS[availability];

@@ -46,7 +46,7 @@ async function promotion(
     change('update', 'service', spec.name, {
       differences: stable ? await differencesOf(context, stable, spec) : [],
       effects: [
-        { kind: 'replace', text: 'the canaries take over from the tasks beside them' },
+        { kind: 'replace', text: 'the canaries replace the old tasks beside them' },
         ...effectsOn(spec, forecast),
       ],
     });

@@ -86,8 +86,8 @@ async function stackRollback(context: Context, stack: string, to?: number): Prom
   const command = swarm('stack', 'rollback', stack, number);
   const plan = await stackPlanOf(context, planned, command);
   if (plan.isNothing)
-    return needless(command, `stack ${stack} is as in revision ${number} already`, planned.plan.warnings);
-  const note = `the stack returns to revision ${number}. Numbers of replicas and the data of volumes stay`;
+    return needless(command, `stack ${stack} already matches revision ${number}`, planned.plan.warnings);
+  const note = `the stack returns to revision ${number}. Replica counts and volume data are not changed`;
   return {
     plan: { ...plan, notes: [note, ...plan.notes] },
     async run() {

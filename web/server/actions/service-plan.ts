@@ -62,14 +62,14 @@ export async function servicePlanOf(context: Context, update: Update): Promise<P
       ...notes,
       ...(service.stopped ? ['the service is stopped, and stays so'] : []),
       ...(stack !== undefined && differences.length > 0
-        ? [`the next deploy of stack ${stack} sets what its file says`]
+        ? [`the next deploy of stack ${stack} applies the value from its file again`]
         : []),
     ],
     warnings: [
       ...forecast.downtimes.map(describeDowntime),
       ...found.map(({ text }) => text),
       ...warnings,
-      ...(isTooLarge ? ['these are too many tasks to tell whether they fit'] : []),
+      ...(isTooLarge ? ['there are too many tasks to check whether they fit'] : []),
     ],
   });
 }

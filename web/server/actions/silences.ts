@@ -43,7 +43,7 @@ export const silenceKinds: Kinds<'silence' | 'end-silence'> = {
       return {
         plan: planOf(swarm('alert', 'silence', ...operands(ref), ...flags), old?.until, {
           changes: [change(old ? 'update' : 'create', 'silence of', shown(ref), { differences })],
-          notes: [`${covered}. What is still wrong at the end is announced then`],
+          notes: [`${covered}. Problems that remain are reported when the silence ends`],
         }),
         async run() {
           const silence = await context.cluster.setSilence({ target: ref, duration, comment }, context.call);

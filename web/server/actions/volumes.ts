@@ -32,7 +32,7 @@ export const volumeKinds: Kinds<'move-volume' | 'restore-volume'> = {
       const copying: Effect[] = [
         { kind: 'move', text: tasks.length > 0 ? 'copies the data while its tasks run' : 'copies the data' },
         ...(others.length > 0
-          ? [{ kind: 'move', text: `takes along what its tasks also need: ${someOf(others)}` } as const]
+          ? [{ kind: 'move', text: `also moves the other volumes that its tasks need: ${someOf(others)}` } as const]
           : []),
         ...(tasks.length > 0 ? [{ kind: 'replace', text: stops } as const] : []),
       ];
@@ -41,7 +41,9 @@ export const volumeKinds: Kinds<'move-volume' | 'restore-volume'> = {
           changes: [
             change('update', 'volume', volume.name, { differences, effects: isSwitchover ? switching : copying }),
           ],
-          notes: ['After a failure, the tasks run where they were. The old copy stays until "swarm volume rm"'],
+          notes: [
+            'If the move fails, the tasks stay on their current node. The old copy stays until "swarm volume rm"',
+          ],
           warnings: [...preview.downtimes.map(describeDowntime), ...warnings],
         }),
         async run() {
@@ -68,7 +70,7 @@ export const volumeKinds: Kinds<'move-volume' | 'restore-volume'> = {
         plan: planOf(swarm('volume', 'restore', ...flags, ref), [volume.id, volume.generation, status.last_snapshot], {
           changes: [change('update', 'volume', volume.name, { effects })],
           notes: ['No copy is deleted. If the old one returns, you choose which to keep'],
-          warnings: [`its tasks go on without what was written after ${time}`],
+          warnings: [`data written after ${time} is not restored`],
         }),
         async run() {
           const backup = { target: '', snapshot, cluster_id: '', volume_id: '', at: '', allow_partial: false };

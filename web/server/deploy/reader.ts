@@ -55,7 +55,7 @@ async function readApart(
       reader.on('close', (code, killedBy) =>
         killedBy === 'SIGABRT'
           ? reject(tooLarge(`more than ${mib} MiB of memory`))
-          : resolve(`their reader has ended with ${killedBy ?? String(code)}`),
+          : resolve(`the process that parses them exited with ${killedBy ?? String(code)}`),
       );
       // A reader that is gone before it has all of the upload is reported when it closes.
       reader.send(upload, () => undefined);

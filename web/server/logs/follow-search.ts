@@ -14,7 +14,7 @@ const HURRY: Millis = 100;
 const LATE_MAX: Millis = 10_000;
 /** After full pages for this long, it skips to the present. */
 const BEHIND_MAX: Millis = 10_000;
-const SKIPPED = 'some matches are left out here, since they came faster than the page could get them';
+const SKIPPED = 'some matches are left out here, since they arrived faster than the web UI could load them';
 
 const later = (a: Stamp, b: Stamp): Stamp => (a > b ? a : b);
 

@@ -142,7 +142,7 @@ class Following {
 
   #addGap({ task, at }: LogLine): void {
     const { name } = logTask(task, this.#request.query, this.#context.mirror.state);
-    const text = `some lines of ${name} are left out here, since they came faster than the page could get them`;
+    const text = `some lines of ${name} are left out here, since they arrived faster than the web UI could load them`;
     this.#addEvent({ is: 'event', at: `${timeOf(at)} !${task}`, tone: 'gap', text });
   }
 

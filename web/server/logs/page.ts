@@ -95,7 +95,7 @@ async function eventsIn(
 }
 
 const CAUSES: Record<LogGap['cause'], string> = {
-  evicted: 'the node reached its size limit for logs, and this service had the most',
+  evicted: 'the node reached its size limit for logs, and this service had the largest log',
   rotated: 'the engine dropped them before the node had read them',
   disk_full: 'the disk was full',
   purged: 'an administrator purged them',

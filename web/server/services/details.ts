@@ -55,9 +55,9 @@ function notesOf(service: Service): string[] {
   const notes = [
     service.stopped && stoppedNote([spec.name]),
     spec.schedule && runs?.skipped && `the last run was skipped: ${runs.skipped}`,
-    service.run_skipped && 'a rollback has brought this version back, and it does not run again',
+    service.run_skipped && 'a rollback restored this version, so the job was not run again',
     spec.auto_update && checks?.problem && `the last check for a newer image has failed: ${checks.problem}`,
-    spec.autoscale && scaling?.problem && `it is not scaled by its load at present: ${scaling.problem}`,
+    spec.autoscale && scaling?.problem && `autoscaling is currently not working: ${scaling.problem}`,
     service.zone_warning,
   ];
   return notes.flatMap((note) => note || []);

@@ -49,7 +49,7 @@ function parsed(output: string): Examined {
       throw new Error('a value is missing');
     return found;
   } catch (cause) {
-    throw swarmError('ARCHIVE_FAILED', { why: `psql has printed something else than was asked: ${output}` }, { cause });
+    throw swarmError('ARCHIVE_FAILED', { why: `unexpected output from psql: ${output}` }, { cause });
   }
 }
 

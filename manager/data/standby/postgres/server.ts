@@ -124,7 +124,7 @@ function parsed(output: string): sql.Examined {
     if (hasNumbers && hasOthers && texts.every((text) => typeof text === 'string')) return found;
     throw new Error('a value is missing');
   } catch (cause) {
-    throw swarmError('STANDBY_FAILED', { why: `psql has printed something else than was asked: ${output}` }, { cause });
+    throw swarmError('STANDBY_FAILED', { why: `unexpected output from psql: ${output}` }, { cause });
   }
 }
 

@@ -112,7 +112,7 @@ test('entries: a deploy names its author and its number in all that it does, up 
     [
       'plain: the managers rolled back stack shop automatically to revision 2 (now revision 4)',
       'plain: the rollback of web began: automatic rollback of its stack',
-      'plain: the automatic rollback of stack shop completed: the change that failed is not in force',
+      'plain: the automatic rollback of stack shop completed: the failed change is not in effect',
     ],
   );
   assert.deepEqual(

@@ -64,7 +64,7 @@ export function locationOf({ headers }: Reply): string {
 }
 
 const notAcme = (): AuthorityFailure =>
-  new AuthorityFailure('postponed', 'the answer of the authority is not one of ACME: check --acme-directory');
+  new AuthorityFailure('postponed', 'the response of the authority is not valid ACME: check --acme-directory');
 
 /** Returns the end of its URN, such as "badNonce". */
 export const problemTypeOf = ({ text }: Reply): string => parse(Problem, text)?.type.split(':').at(-1) ?? '';

@@ -91,7 +91,7 @@ test('ACME: each failure has its kind, its reason in one line, and the time of R
     ['postponed', said('serverInternal'), undefined],
     ['refused', said('no: forbidden by policy'), undefined],
     ['no_account', said('accountDoesNotExist'), undefined],
-    ['postponed', 'the answer of the authority is not one of ACME: check --acme-directory', undefined],
+    ['postponed', 'the response of the authority is not valid ACME: check --acme-directory', undefined],
   ])
     assert.deepEqual(await failure(), expected);
 });

@@ -18,7 +18,8 @@ export function connect(zone: Zone, clock: Clock): DnsProvider {
     async list(signal) {
       // An empty zone must be said: the leader would take every name in it for free.
       const records = listOf(fieldOf(await ask({ action: 'list' }, signal), 'records'));
-      if (!records) throw new DnsFailure('unavailable', 'the answer of the webhook is no JSON with a list "records"');
+      if (!records)
+        throw new DnsFailure('unavailable', 'the response of the webhook is not JSON with a list "records"');
       if (records.length > limits.dns_zone_records_max) throw tooLarge();
       const listed = records.flatMap((record) => normalRecord(recordOf(record)));
       // With names such as "www", every name would look free.
