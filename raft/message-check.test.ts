@@ -31,7 +31,7 @@ test('message check: valid messages are accepted', () => {
 
 test('message check: invalid messages are refused with the reason', () => {
   const bad: [RegExp, Message][] = [
-    [/heartbeat: 18446744073709552000 is no term/, { ...base, term: 2 ** 64, kind: 'heartbeat', commit: 0 }],
+    [/heartbeat: 18446744073709552000 is not a valid term/, { ...base, term: 2 ** 64, kind: 'heartbeat', commit: 0 }],
     [/is not a valid term/, { ...base, term: 2 ** 48, kind: 'timeout-now' }],
     [/is not a valid term/, { ...base, kind: 'append-reply', index: NaN }],
     [/not a valid read number/, { ...base, kind: 'read', number: 2 ** 53 }],

@@ -82,7 +82,7 @@ test('a choice has no effect on tasks that use the copy of their node, or a driv
 test('constraints that give a service other data under the same name are named once', async () => {
   const copy = db({ name: 'copy', on: 'h2' });
   assert.match(await warnings(copy, { record: {} }), /^copy: its volume data is a separate copy from that of db on h1/);
-  assert.match(await warnings([db({ on: 'h1' }), copy]), /^copy: .* than that of db, since[^\n]*$/);
+  assert.match(await warnings([db({ on: 'h1' }), copy]), /^copy: .* from that of db, since[^\n]*$/);
   assert.equal(await warnings(copy, { record: {}, before: copy }), '');
   assert.equal(await warnings(db({ name: 'copy' }), { record: {} }), '');
 });

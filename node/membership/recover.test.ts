@@ -215,7 +215,7 @@ test('recovery: a locked manager must be unlocked first; a backup of its swarm n
   const file = await backup(host);
   await restart(); // the rebuilt state is locked like the old one
   await unary(host.local, 'Leave', { force: true }, WAIT);
-  await assert.rejects(restore(host, file), { message: /FILE is sealed/ });
+  await assert.rejects(restore(host, file), { message: /FILE is encrypted/ });
   const wrong = unlock_key.replace(/-.(?=[^-]*$)/, (first) => (first === '-A' ? '-B' : '-A'));
   await assert.rejects(restore(host, file, wrong), { message: /unlock key does not open FILE/ });
   assert.equal((await host.status()).state, 'inactive');

@@ -110,7 +110,7 @@ test('restore --verify --check-key tells whether an unlock key opens the file', 
   const other = await check('monday', formatUnlockKey(new Uint8Array(32)));
   assert.deepEqual([other.code, other.out], [1, '']);
   assert.match(other.err, /^Error: this unlock key does not open monday: /);
-  assert.match((await check('monday', '')).err, /^Error: monday is sealed\. .*pass it on standard input\.\n$/);
+  assert.match((await check('monday', '')).err, /^Error: monday is encrypted\. .*pass it on standard input\.\n$/);
   assert.match((await check('open', '')).out, /\n Sealed: {3}no\nsha256:/);
   assert.match((await fake.swarm(['restore', '--check-key', 'open'])).err, /--check-key requires --verify/);
   assert.deepEqual(fake.requests, []);
@@ -154,7 +154,7 @@ test('restore of a sealed file asks for the unlock key', async () => {
   const wrong = await fake.swarm(['restore', 'monday'], give('SWMKEY-1-no'));
   assert.match(wrong.err, /^Error: invalid unlock key/);
   assert.match(asked.join(), /Please enter the unlock key of its swarm/);
-  assert.match((await fake.swarm(['restore', 'monday'], give(''))).err, /^Error: monday is sealed\. /);
+  assert.match((await fake.swarm(['restore', 'monday'], give(''))).err, /^Error: monday is encrypted\. /);
   assert.deepEqual(fake.requests, []);
   const { code } = await fake.swarm(['restore', 'monday'], give(`${formatUnlockKey(key)}\n`));
   assert.equal(code, 0);

@@ -82,7 +82,7 @@ test('an archive is refused if it is cut off, is another package, or leads out o
   const files = packageOf('0.7.0');
   await assert.rejects(
     filesIn((await archiveOf(files)).subarray(0, -20), 'a.tgz'),
-    /a.tgz is no usable .* does not unpack/,
+    /a.tgz is not a valid .* does not unpack/,
   );
   await assert.rejects(filesIn(await archiveOf(new Map([...files].slice(0, 1))), ''), /it lacks dist\/bundle\/cli/);
   await assert.rejects(filesIn(await archiveOf(new Map([...files, ['../x', Buffer.alloc(1)]])), ''), /leads out/);

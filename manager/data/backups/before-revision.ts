@@ -18,7 +18,7 @@ export function beforeRevision(view: StoreView, volume: Volume, number: number):
   const [owner, revisions] = only;
   const revision = revisions.find((each) => each.number === number);
   const kept = revisions.map((each) => each.number).join(', ') || 'none';
-  if (!revision) throw impossible(`${owner} has no revision ${number}. These are kept: ${kept}`);
+  if (!revision) throw impossible(`${owner} has no revision ${number}. Available revisions: ${kept}`);
   if (revision.cause === 'found')
     throw impossible(`no deploy has made revision ${number} of ${owner}, so its time is unknown`);
   return revision.created_at;

@@ -51,7 +51,10 @@ test('moment: a revision means the time at which it was stored, also for a copy 
   await backUp(world, 'before');
   await release(world, 2, 'deployed');
   await backUp(world, 'migrated');
-  await assert.rejects(world.restore({ before_revision: 3 }), /stack shop has no revision 3. These are kept: 1, 2/);
+  await assert.rejects(
+    world.restore({ before_revision: 3 }),
+    /stack shop has no revision 3. Available revisions: 1, 2/,
+  );
   await assert.rejects(world.restore({ before_revision: 1 }), /no deploy has made revision 1/);
   await assert.rejects(world.restore({ ref: 'copy', before_revision: 2 }), /no service uses it/);
   await world.restore({ ref: 'copy', node: 'h2', before_revision: 2, backup: { volume_id: 'data' } });

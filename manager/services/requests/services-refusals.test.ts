@@ -105,7 +105,7 @@ test('service: services that would wait for each other are refused, whichever is
   });
   await services.create({ spec: spec({}, [], 'db') });
   await assert.rejects(update(spec({}, [{ service: 'web' }], 'db')), {
-    message: /in a circle: db -> web -> api -> db/,
+    message: /dependency cycle: db -> web -> api -> db/,
   });
 });
 
@@ -224,7 +224,7 @@ test('preview: it refuses like the change itself, but needs no ids of secrets th
   assert.throws(
     () => atOnce(previewOf(store.view, { specs: [one, other], remove_services: [], networks: [] }, clock.now())),
     {
-      message: /in a circle: a -> b -> a/,
+      message: /dependency cycle: a -> b -> a/,
     },
   );
   assert.throws(() => preview(spec({ image: 'Nginx' })), { message: /^ContainerSpec: .*not a valid repository/ });

@@ -199,8 +199,8 @@ test('neither an import nor --generate costs a password by a slip', async (t) =>
   const ana = folder({ ...files, '.env': 'KEY="quoted"\nMODE=live', 'extra.env': 'NEW=1', 'dev.env': 'KEY=dev' });
   await ana('deploy shop');
   for (const place of [ana, folder({})])
-    assert.match(await place('env set --generate shop KEY', 1), /another value of KEY/);
-  assert.match(await ana('env import shop', 1), /another value of KEY.*--raw/);
+    assert.match(await place('env set --generate shop KEY', 1), /a different value for KEY/);
+  assert.match(await ana('env import shop', 1), /a different value for KEY.*--raw/);
   await ana('env import shop extra.env');
   assert.match(
     await ana('deploy shop', 1),
