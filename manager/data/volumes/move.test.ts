@@ -281,7 +281,7 @@ test('move: a request that cannot succeed is refused with the reason, and stores
     [(world) => world.setNode('h2', { description: { feature_level: 1 } }), /h2 .* older version/],
     [(world) => world.setNode('h1', { description: { feature_level: 1 } }), /h1 runs an older version/],
     [({ store }) => store.setNode('h1', 'down'), /its data is on h1, which is down/],
-    [({ store }) => store.putVolume({ id: 'data@h2', node_id: 'h2' }), /a different volume named data \(ID data@h2\)/],
+    [({ store }) => store.putVolume({ id: 'data@h2', node_id: 'h2' }), /separate data in a volume data, as data@h2/],
     [({ store }) => store.putVolume({ has_driver: true }), /it has a driver or options/],
     [({ store }) => store.putVolume({ has_data: false }), /it has no data/],
     [({ store }) => store.putVolume({ services: [] }), /each of which uses the copy of its own node/],
