@@ -23,12 +23,18 @@ async function nodeOfSuccessor(slot: number, max_replicas = 0, batchNode?: strin
   });
   const old = { spec_version: { index: 1 }, desired_state: 'running', status: { state: 'running' } } as const;
   await store.update(() => [
-    { action: 'create', kind: 'service', object: makeService({ id: 'web', spec: { name: 'web' } }) },
+    ...['web', 'a', 'b'].map((id): StoreChange => ({
+      action: 'create',
+      kind: 'service',
+      object: makeService({ id, spec: { name: id } }),
+    })),
     ...[1, 2].flatMap((n): StoreChange[] => [
       { action: 'create', kind: 'node', object: makeNode({ id: `n${n}`, status: { state: 'ready' } }) },
       task(`old${n}`, { ...old, slot: n, node_id: `n${n}` }),
     ]),
     ...(batchNode ? [task('batch', { ...old, spec_version: { index: 2 }, slot: 1, node_id: batchNode })] : []),
+    // Among equal nodes, the one with fewer tasks would win.
+    ...(batchNode ? ['a', 'b'] : []).map((id) => task(id, { ...old, service_id: id, slot: 1, node_id: 'n1' })),
     task('new', {
       slot,
       spec_version: { index: 2 },
