@@ -105,8 +105,8 @@ function entryOf(header: Buffer, records: Map<string, string>): Omit<TarEntry, '
   };
 }
 
-/** A number is octal text, or binary after a first byte of 0x80. */
-function numberIn(header: Buffer, place: Field): number {
+/** A number is octal text, or binary after a first byte of 0x80. Throws ARCHIVE_UNREADABLE. */
+export function numberIn(header: Buffer, place: Field): number {
   const bytes = header.subarray(place.at, place.at + place.length);
   if (bytes[0] === 0x80) return checked(bytes.subarray(1).reduce((sum, byte) => sum * 256 + byte, 0));
   return checked(Number(`0o0${field(header, place).trim()}`));

@@ -7,6 +7,7 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import test from 'node:test';
 import { gzipSync } from 'node:zlib';
+import { BLOCK, FIELDS, sumOf } from './tar-header.js';
 import { opened } from './volume-root.js';
 
 /** Returns the archive in pieces, as it may arrive over a network. */
@@ -65,4 +66,18 @@ test('volume archives: one that was cut between two files fails as well', async 
   const archive = execFileSync('tar', ['c', '-C', folder, '.']);
   const { plain } = await opened(inPieces(archive.subarray(0, 512), 100), 'volume');
   await assert.rejects(buffer(plain), /cut short/);
+});
+
+test('volume archives: an extended header with an invalid size is refused', async () => {
+  for (const size of ['zzz', '-1000', '9']) {
+    const header = Buffer.alloc(BLOCK);
+    header.write('PaxHeaders/x');
+    header.write(size, FIELDS.size.at);
+    header.write('x', FIELDS.type.at);
+    header.write(sumOf(header).toString(8), FIELDS.sum.at);
+    await assert.rejects(opened(inPieces(header, 100), 'volume'), {
+      code: 'ARCHIVE_UNREADABLE',
+      message: /invalid number/,
+    });
+  }
 });

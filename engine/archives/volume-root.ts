@@ -6,6 +6,7 @@ import { pipeline, Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import { messageOf, swarmError } from '../../lib/errors.js';
 import { GZIP, peek } from './peek.js';
+import { numberIn } from './tar-entries.js';
 import { BLOCK, field, FIELDS, isHeader, sumOf } from './tar-header.js';
 
 /** Types of entries with more attributes of the next entry, such as a large user id, or of all entries. */
@@ -45,7 +46,7 @@ export async function opened(archive: Readable, name: string): Promise<Opened> {
   const plain = Readable.from(untilEnd(checked), { objectMode: false });
   let at = 0;
   while (EXTENDED.includes(field(head.subarray(at), FIELDS.type)))
-    at += BLOCK + Math.ceil(parseInt(field(head.subarray(at), FIELDS.size), 8) / BLOCK) * BLOCK;
+    at += BLOCK + Math.ceil(numberIn(head.subarray(at), FIELDS.size) / BLOCK) * BLOCK;
   const header = head.subarray(at, at + BLOCK);
   const first = field(header, FIELDS.type) === FOLDER ? field(header, FIELDS.name) : '';
   if (!['.', './'].includes(first)) return { plain, root: undefined, folder: first };
