@@ -107,7 +107,8 @@ function whySpread({ source, key }: VolumeRoot, { project, hosts }: Facts): stri
     .filter((one) => (below(source, one.source) ?? below(one.source, source)) !== undefined)
     .flatMap((one) => one.uses);
   const spread = uses.find(({ service }) => {
-    const { mode = '', replicas = 1, 'x-autoscale': autoscale } = project.services[service]?.deploy ?? {};
+    const { deploy = {}, scale = 1 } = project.services[service] ?? {};
+    const { mode = '', replicas = scale, 'x-autoscale': autoscale } = deploy;
     const isSeveral = mode.startsWith('global') || replicas > 1 || autoscale !== undefined;
     return isSeveral && nodesOpenTo(project, service, hosts.nodes).length > 1;
   });

@@ -358,6 +358,14 @@ test('project files: a conversion says which paths stay on their host, and keeps
   assert.match(shared.warnings, /^h1 copies \.\/up /);
 });
 
+test('project files: a conversion counts `scale` as replicas', async (t) => {
+  const { deploy, state, folder } = rig(t, { 'up/a': '1' });
+  state.onH1 = [join(folder, 'up')];
+  const stack = { b: 'volumes: [./up:/u], scale: 2' };
+  await deploy(stack, '', false);
+  assert.match((await deploy(stack, '', false, CONVERT)).warnings, /^\.\/up stays on its host.*x-shared/);
+});
+
 test('project files: a conversion replaces only what a failed one has left, and no deploy starts on that', async (t) => {
   const { deploy, state, folder } = rig(t, { 'data/a': '1' });
   const stack = { db: 'volumes: [./data:/data]' };
