@@ -83,7 +83,7 @@ secrets: {both: {file: key}, token: {environment: TOKEN}, spare: {file: key}}`;
     { key: 'token', id: 'npm', value: 't' },
   ]);
   const built = builds.map((build) => ({ build, name: 'built:1' }));
-  const { services, secrets } = convert(withBuiltImages(project, built), 'st');
+  const { services, secrets } = convert(withBuiltImages(project, built, 'st'), 'st');
   const containers = services.map(({ task_template }) => task_template?.container_spec);
   assert.deepEqual(
     containers.map((container) => `${container?.image} ${container?.never_pull}`),
@@ -93,4 +93,14 @@ secrets: {both: {file: key}, token: {environment: TOKEN}, spare: {file: key}}`;
     secrets.map(({ key }) => key),
     ['both', 'spare'],
   );
+});
+
+test('builds: the cluster gets a secret that a build and a route use', () => {
+  const text = `services:
+  web: {image: app, build: {secrets: [staff, admins]}, x-route: "a.example.com:80,users=staff"}
+  api: {image: api, deploy: {labels: {swarm-ts.route: "b.example.com:80,users=st_admins"}}}
+secrets: {staff: {file: users}, admins: {file: users}}`;
+  const { project, builds } = load({ 'a.yml': text, users: 'ann:a-long-password' }, { name: 'st' });
+  const built = builds.map((build) => ({ build, name: 'built:1' }));
+  assert.deepEqual(Object.keys(withBuiltImages(project, built, 'st').secrets), ['admins', 'staff']);
 });

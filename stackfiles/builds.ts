@@ -1,5 +1,8 @@
 /** The images that a deploy builds: what the files say about them, and the project once they have names. */
 import { withTag } from '../model/image/reference.js';
+import { secretsOfRoute } from '../model/route/secrets.js';
+import { objectName } from './convert/objects.js';
+import { convertRoutes } from './convert/routes.js';
 import type { Project } from './project.js';
 import { readBuild, type BuildConfig, type BuildGrant } from './schema/build.js';
 import { entry, type ReadContext } from './schema/read.js';
@@ -60,7 +63,7 @@ function secretOf({ source: key, target: id = key }: BuildGrant, project: Projec
  * Returns the project as it is deployed. As in Compose, a service without a build gets a built image too if both
  * services have the same `image`. Secrets that only builds use do not go to the cluster.
  */
-export function withBuiltImages(project: Project, built: readonly NamedBuild[]): Project {
+export function withBuiltImages(project: Project, built: readonly NamedBuild[], stack: string): Project {
   const services = Object.entries(project.services);
   const imageOf = (key: string): string | undefined => {
     const { image } = project.services[key] ?? {};
@@ -72,12 +75,11 @@ export function withBuiltImages(project: Project, built: readonly NamedBuild[]):
     return [key, image === undefined ? service : { ...service, image, pull_policy: 'never' }];
   });
   const ofBuilds = new Set(built.flatMap(({ build }) => build.secrets.map(({ key }) => key)));
-  const used = new Set(
-    services.flatMap(([, { secrets = [], deploy }]) => [
-      ...secrets.map(({ source }) => source),
-      ...(deploy?.['x-route'] ?? []).map(({ certificate }) => certificate),
-    ]),
+  const mounted = new Set(services.flatMap(([, { secrets = [] }]) => secrets.map(({ source }) => source)));
+  const routes = services.flatMap(([, service]) => convertRoutes(service, project, stack));
+  const routeSecrets = new Set(routes.flatMap(secretsOfRoute).map(({ secret_name }) => secret_name));
+  const secrets = Object.entries(project.secrets).filter(
+    ([key, secret]) => !ofBuilds.has(key) || mounted.has(key) || routeSecrets.has(objectName(secret, key, stack)),
   );
-  const secrets = Object.entries(project.secrets).filter(([key]) => used.has(key) || !ofBuilds.has(key));
   return { ...project, services: Object.fromEntries(deployed), secrets: Object.fromEntries(secrets) };
 }

@@ -1,4 +1,6 @@
 /** Selects the parts of a stack that its active profiles need (Compose Specification, "profiles"). */
+import { hasCode } from '../../lib/errors.js';
+import { splitRoute } from '../../model/route/syntax.js';
 import type { MapEntry, MapNode, StackNode } from '../yaml/parse.js';
 
 /**
@@ -54,8 +56,26 @@ function itemsOf(service: StackNode, key: string): readonly StackNode[] {
 
 /** Returns the names of the secrets or configs that a service uses, in either form. */
 function granted(service: StackNode, kind: 'secrets' | 'configs'): string[] {
-  return itemsOf(service, kind).flatMap((item) => {
+  const mounted = itemsOf(service, kind).flatMap((item) => {
     const source = item.kind === 'map' ? item.entries.get('source')?.value : item;
     return source?.kind === 'scalar' ? [String(source.value)] : [];
   });
+  const routes = kind === 'secrets' ? entriesOf(service, 'deploy').get('x-route')?.value : undefined;
+  return routes ? [...mounted, ...listRouteSecrets(routes)] : mounted;
+}
+
+/** Returns the secrets that `x-route` names: it is a route in short or long form, or a list of them. */
+function listRouteSecrets(node: StackNode): string[] {
+  if (node.kind === 'list') return node.items.flatMap(listRouteSecrets);
+  if (node.kind === 'map') {
+    const values = ['certificate', 'users'].map((key) => node.entries.get(key)?.value);
+    return values.flatMap((value) => (value?.kind === 'scalar' ? [String(value.value)] : []));
+  }
+  try {
+    const { certificate, users } = splitRoute(String(node.value));
+    return [certificate, users].flatMap((name) => name ?? []);
+  } catch (error) {
+    if (hasCode(error, 'INVALID_ROUTE')) return []; // reported later, when the route is read
+    throw error;
+  }
 }

@@ -206,6 +206,14 @@ test('name: an empty $COMPOSE_PROJECT_NAME counts as unset', () => {
   assert.equal(loadFiles({ ...files, 'a.yml': web('user: x') }).name, undefined);
 });
 
+test('profiles: the secrets of a route stay or go with its service', () => {
+  const text = `services:
+  web: {image: b, x-route: ["a.example.com:80,certificate=pem", {host: b.example.com, port: 80, users: staff}]}
+  debug: {image: d, profiles: [debug], secrets: [pem, staff], deploy: {x-route: "c.example.com:80,users=admins"}}
+secrets: {pem: {external: true}, staff: {external: true}, admins: {file: gone}}`;
+  assert.deepEqual(Object.keys(loadFiles({ 'a.yml': text }, { toDeploy: true }).project.secrets), ['pem', 'staff']);
+});
+
 test('profiles: secrets and configs that only inactive services use are left out', () => {
   const text = `services:
   web: {image: b, secrets: [both]}

@@ -50,7 +50,7 @@ export async function readRequest(
   const requestWith = (images: readonly NamedBuild[]): DeployRequest & { workingDir: string } => ({
     stack,
     workingDir,
-    wanted: files.convert(withBuiltImages(project, images)),
+    wanted: files.convert(withBuiltImages(project, images, stack)),
     files,
     settings,
     localValues,
