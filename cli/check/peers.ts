@@ -124,7 +124,8 @@ export const reachOver = (clock: Clock): Reach => ({
       };
       const cancel = clock.after(REFUSAL_MS, end);
       socket.once('error', (error) => end(error.message));
-      socket.connect(port, host, () => socket.send(Buffer.alloc(0)));
+      socket.once('connect', () => socket.send(Buffer.alloc(0)));
+      socket.connect(port, host); // a callback would get the error instead of the listener
     }),
   ahead: (host, port) =>
     new Promise((resolve) => {
