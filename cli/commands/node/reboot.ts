@@ -61,7 +61,7 @@ async function reboot(app: App, refs: readonly string[], options: Options): Prom
   const timeout = timeoutOf(options.timeout);
   const first = await firstView(app, options);
   const [named, skipped] = [await idsOf(app, refs), await idsOf(app, options.skip)];
-  const nodes = first.nodes.filter(({ id }) => (options.all ?? named.includes(id)) && !skipped.includes(id));
+  const nodes = first.nodes.filter(({ id }) => (options.all === true || named.includes(id)) && !skipped.includes(id));
   if (nodes.length === 0) throw swarmError('USAGE', { why: '--skip leaves no node to reboot' });
   const force = options.force ? { force: true } : {};
   const ask = (request: Partial<PlanRebootRequest>) => app.cluster.planReboot(request, { readsOnly: true });

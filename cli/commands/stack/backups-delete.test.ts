@@ -132,3 +132,8 @@ test('only the role admin deletes backups', async () => {
   for (const role of ['view', 'deploy'] as const)
     await assert.rejects(ask(callAs(role), 'deleteStackBackups', { stack: 'shop' }), { code: 'ACCESS_REFUSED' });
 });
+
+test('--yes needs --delete, also beside --dry-run=false', async (t) => {
+  const { run } = await start(t);
+  assert.match((await run('--dry-run=false --yes shop')).err, /need --delete/);
+});

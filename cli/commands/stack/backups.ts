@@ -70,7 +70,8 @@ Lists the sets of all clusters, oldest first. Problems and operations under way 
 function checkOptions(stack: string, options: Options): void {
   const usage = (why: string): Error => swarmError('USAGE', { why });
   if (!options.delete) {
-    if (options.volume ?? options.dryRun ?? options.yes) throw usage('--volume, --dry-run and --yes need --delete');
+    if (options.volume !== undefined || options.dryRun === true || options.yes === true)
+      throw usage('--volume, --dry-run and --yes need --delete');
     return;
   }
   if (stack === '') throw usage('--delete needs the name of a stack');
