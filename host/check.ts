@@ -265,13 +265,10 @@ function checkMtu(view: HostView): Finding {
   const subject = 'mtu';
   const routes = (view.read('/proc/net/route') ?? '').split('\n').map((line) => line.split('\t'));
   const name = routes.find(([, destination, , flags]) => destination === '00000000' && flags !== undefined)?.[0];
-  const mtu = name === undefined ? undefined : Number(view.read(`/sys/class/net/${name}/mtu`));
-  if (name === undefined || mtu === undefined)
-    return {
-      subject,
-      level: 'unknown',
-      found: `there is no default route. Check with "ip link" that the interface to the other nodes has at least ${MTU_MIN}`,
-    };
+  const advice = `Check with "ip link" that the interface to the other nodes has at least ${MTU_MIN}`;
+  if (name === undefined) return { subject, level: 'unknown', found: `there is no default route. ${advice}` };
+  const mtu = parseInt(view.read(`/sys/class/net/${name}/mtu`) ?? '', 10);
+  if (Number.isNaN(mtu)) return { subject, level: 'unknown', found: `cannot read the MTU of ${name}. ${advice}` };
   const found = `${mtu} on ${name}`;
   if (mtu >= MTU_MIN) return { subject, level: 'good', found };
   const fix = `ip link set ${shellQuote(name)} mtu 1500`;

@@ -171,6 +171,13 @@ test('check: without root, it says what it did not check, and how to', async () 
   assert.deepEqual(await unchecked(host({ askEngine })), ['engine']);
 });
 
+test('check: an MTU that cannot be read is not checked', async () => {
+  for (const text of [undefined, '']) {
+    const read = (path: string) => (path.endsWith('/mtu') ? text : host().read(path));
+    assert.match(renderFindings(await checkHost(host({ read }), '/state')), /^mtu +not checked +cannot read .* eth0/m);
+  }
+});
+
 test('check: what the host cannot tell is not called good', async () => {
   const run: HostView['run'] = (program, args, input) =>
     program === 'timedatectl' ? Promise.resolve({ code: 1, output: '' }) : host().run(program, args, input);
