@@ -35,7 +35,7 @@ function checkAutoscale({ mode, task_template }: ServiceSpec, { min, max, cpu_pe
   if (!mode.replicated) throw problem('only a replicated service can be scaled by its load');
   if (min < 1) throw invalid('autoscale min', min, 'one or more');
   if (max < min) throw invalid('autoscale max', max, `${min} or more, since min is ${min}`);
-  checkCount(max, '', 'replicas');
+  checkCount(max, `invalid autoscale max: it must be from ${min} to ${limits.service_tasks_max}`, 'replicas');
   if (cpu_percent < 1 || cpu_percent > CPU_PERCENT_MAX)
     throw invalid('autoscale cpu', cpu_percent, `a percentage from 1 to ${CPU_PERCENT_MAX}`);
   if (task_template.resources?.limits?.nano_cpus && cpu_percent > LIMITED_PERCENT_MAX) {

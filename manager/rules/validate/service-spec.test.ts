@@ -92,6 +92,7 @@ test("service spec: each refusal gives the reason, in Docker's wording if there 
       { mode: { replicated: {} }, autoscale: { min: 3, max: 2, cpu_percent: 50 } },
       'invalid autoscale max "2": 3 or more, since min is 3',
     ],
+    [{ mode: { replicated: {} }, autoscale: { min: 1, max: 2 ** 63, cpu_percent: 50 } }, 'invalid autoscale max'],
     [{ mode: { replicated: {} }, autoscale: { min: 1, max: 2, cpu_percent: 0 } }, 'invalid autoscale cpu "0"'],
     [
       {
