@@ -141,3 +141,21 @@ test('a kept volume that a task has mounted by its name is never removed', async
   await kept.sweep();
   assert.deepEqual(names(), [adopts]);
 });
+
+test('a volume with a damaged record stays, and the others are still removed', async (t) => {
+  const { run, names, clock, kept, folderOf } = await node(t);
+  const damages = ['{"slot":\n', '{}\n', 'null\n', '{"isWanted":true}\n'];
+  const damaged = await run({ work: Object.fromEntries(damages.map((_, at) => [`/data${at}`, writes])) });
+  await run({ work: { '/other': writes } });
+  for (const [at, name] of damaged.entries()) writeFileSync(join(folderOf(name), '../swarm-kept'), damages[at] ?? '');
+  await clock.advance(limits.anonymous_kept_ms + HOUR);
+  await kept.sweep();
+  assert.deepEqual(names(), damaged);
+});
+
+test('a damaged record does not make a container take its volumes with it', async (t) => {
+  const { run, names } = await node(t);
+  const damage = (folder: string): void => writeFileSync(join(folder, '../swarm-kept'), '{"slot":\n');
+  const volumes = await run({ work: { '/shared': damage, '/data': writes } });
+  assert.deepEqual(names(), volumes);
+});

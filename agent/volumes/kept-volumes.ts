@@ -42,6 +42,8 @@ export class KeptVolumes {
   readonly #sweeping = new Mutex();
   #cancelSweep: Cancel = () => undefined;
   #isClosed = false;
+  /** The volumes whose unreadable record the log has mentioned. */
+  readonly #warned = new Set<string>();
 
   constructor(options: KeptOptions) {
     this.#options = options;
@@ -62,7 +64,8 @@ export class KeptVolumes {
     const found: KeptVolume[] = [];
     for (const { Name: name, Mountpoint: folder } of await this.#options.engine.local()) {
       const kept = isAnonymousName(name) ? await readKept(folder) : undefined;
-      if (kept) found.push({ ...kept, name, folder });
+      if (kept === 'unreadable') this.#warnUnreadable(name);
+      else if (kept) found.push({ ...kept, name, folder });
     }
     return found;
   }
@@ -85,6 +88,12 @@ export class KeptVolumes {
     this.#cancelSweep();
   }
 
+  #warnUnreadable(volume: string): void {
+    if (this.#warned.has(volume)) return;
+    this.#warned.add(volume);
+    this.#options.log.warn({ volume }, 'cannot read the record of an anonymous volume, so it is never removed');
+  }
+
   /** Returns whether one of the volumes must outlast the container. An engine removes either all of them or none. */
   async #record(containerId: string, serviceLabels: Record<string, string>): Promise<boolean> {
     const { engine, clock } = this.#options;
@@ -94,6 +103,7 @@ export class KeptVolumes {
     for (const { folder } of task.adopted) await forgetKept(folder);
     if (keptUntil({ endedAt }) <= clock.now()) return false;
     const judged: KeptVolume[] = [];
+    let hasUnreadable = false;
     for (const volume of task.anonymous) {
       const isCache = isCacheIn([serviceLabels, task.labels], volume.target);
       const until = clock.monotonic() + limits.volume_scan_ms;
@@ -102,9 +112,10 @@ export class KeptVolumes {
       const own = { service, slot, target: volume.target, startedAt, endedAt, writtenBytes, isWanted };
       // Containers that share a volume have judged it before.
       const earlier = await readKept(volume.folder);
-      judged.push({ ...volume, ...(earlier?.isWanted ? earlier : own) });
+      if (earlier === 'unreadable') hasUnreadable = true;
+      else judged.push({ ...volume, ...(earlier?.isWanted ? earlier : own) });
     }
-    if (!judged.some(({ isWanted }) => isWanted)) return false;
+    if (!hasUnreadable && !judged.some(({ isWanted }) => isWanted)) return false;
     for (const { name: _, folder, ...kept } of judged) await writeKept(folder, kept);
     return true;
   }
@@ -134,11 +145,23 @@ export class KeptVolumes {
  */
 const pathOf = (folder: string): string => join(dirname(folder), 'swarm-kept');
 
-async function readKept(folder: string): Promise<Kept | undefined> {
-  const text = await readFile(pathOf(folder), 'utf8').catch(unlessGone);
-  // A write that was interrupted has not reached the end of the line.
-  return text?.endsWith('\n') ? (JSON.parse(text) as Kept) : undefined;
+async function readKept(folder: string): Promise<Kept | 'unreadable' | undefined> {
+  try {
+    const text = await readFile(pathOf(folder), 'utf8').catch(unlessGone);
+    // A write that was interrupted has not reached the end of the line.
+    if (!text?.endsWith('\n')) return undefined;
+    const record = JSON.parse(text) as Partial<Kept> | null;
+    return isKeptRecord(record) ? record : 'unreadable';
+  } catch {
+    return 'unreadable';
+  }
 }
+
+/** Checks the fields that decide whether the volume is removed. */
+const isKeptRecord = (record: Partial<Kept> | null): record is Kept =>
+  typeof record?.isWanted === 'boolean' &&
+  [record.startedAt, record.endedAt].every((time) => Number.isFinite(time)) &&
+  [record.slot, record.target].every((text) => typeof text === 'string');
 
 const writeKept = (folder: string, kept: Kept): Promise<void> =>
   writeFile(pathOf(folder), `${JSON.stringify(kept)}\n`, { flush: true });
