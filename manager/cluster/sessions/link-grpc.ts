@@ -58,7 +58,7 @@ export class StreamLink<Out extends object, In extends object> implements Link<O
   }
   close(error: Error): void {
     if (this.#isOver) return;
-    this.#writeBatch();
+    while (this.#queue.length > 0) this.#writeBatch();
     this.#isOver = true;
     this.#options.hangUp(error);
   }

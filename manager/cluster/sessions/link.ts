@@ -5,7 +5,10 @@ import type { ToLeader } from '../../../proto/gen/swarm/v1/ToLeader.js';
 /** One end of a connection. Messages arrive in order, and never during the call that sends them. */
 export interface Link<Message> {
   send(message: Message): void;
-  /** The other end learns the error after the messages that were sent before. */
+  /**
+   * If the leader closes the link, the other end learns the error after the messages that were sent before. A manager
+   * that has dialed cancels its stream instead, which may lose its last messages and the error's text.
+   */
   close(error: Error): void;
 }
 
