@@ -31,6 +31,11 @@ export const sessions = {
    */
   endpoint_withdrawal_ms: 15_000,
   /**
+   * The same in a large cluster, including the wait after the last confirmation. Together with `backlog_wait_ms_max`, it
+   * must be less than `stop_wait_ms`.
+   */
+  endpoint_withdrawal_ms_max: 30_000,
+  /**
    * Milliseconds between the last such confirmation and the stop order, at least. A connection that a node had just
    * started to forward is then accepted by the task. If the confirmations took longer, so does this wait.
    */

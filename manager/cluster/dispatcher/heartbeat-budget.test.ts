@@ -1,22 +1,23 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../lib/assert.js';
-import { nanosToMillis, type Millis } from '../../../lib/clock.js';
+import { nanosToMillis, SimClock, type Millis } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
+import { silentLog } from '../../../lib/log.js';
 import { HEARTBEAT_BUDGET_LEVEL } from '../../../model/features/table.js';
-import { makeCluster } from '../../../proto/objects.js';
+import { makeCluster, makeNode } from '../../../proto/objects.js';
 import { commitBatches } from '../../loops/commit-batches.js';
 import { emptyTables } from '../../store/kinds.js';
-import type { StoreView } from '../../store/types.js';
 import { newNode, type Agent } from '../../testing/dispatcher.js';
 import { sessionGroup } from '../../testing/session-group.js';
-import { patienceFor } from '../sessions/networks/withdrawals.js';
+import { patienceFor, Withdrawals } from '../sessions/networks/withdrawals.js';
 import { heartbeatPeriod } from '../sessions/timing.js';
 import { computeTimeouts } from './silence.js';
 
 const createCluster = (feature_level = HEARTBEAT_BUDGET_LEVEL, heartbeat_period = 1e9) =>
   makeCluster({ id: 'c', feature_level, spec: { heartbeat_period } });
 
-function createView(...args: Parameters<typeof createCluster>): StoreView {
+function createView(...args: Parameters<typeof createCluster>) {
   const view = emptyTables();
   view.of('cluster').put(createCluster(...args));
   return view;
@@ -103,6 +104,30 @@ test('heartbeat budget: a stop waits until nodes can have noticed the loss of th
   assert.equal(patienceFor(question, store().view), 30_000);
   await shrink();
   assert.equal(patienceFor(question, store().view), 15_000);
+});
+
+test('heartbeat budget: at every size, a withdrawal ends well before the waits for a stopping task', async () => {
+  const view = createView();
+  for (const nodes of [1, 600, 1_000, 2_000, 5_000]) {
+    while (view.nodes.size < nodes) view.of('node').put(makeNode({ id: `n${view.nodes.size}` }));
+    for (const routedIds of [[], ['t']]) {
+      const patience = patienceFor({ task_ids: routedIds, drain: 0 }, view);
+      // A task that has drained its requests has no queue left to read.
+      const margin = routedIds.length > 0 ? 10_000 : limits.backlog_wait_ms_max;
+      for (const answerAfter of [patience / 2, patience - 1, patience]) {
+        const clock = new SimClock();
+        const withdrawals = new Withdrawals({ clock, log: silentLog, ask: () => undefined });
+        let stops = 0;
+        const onOut = (): void => void stops++;
+        const linger = limits.endpoint_linger_ms;
+        withdrawals.begin([{ id: 't', networkIds: [], routedIds, drain: 0, linger, patience, onOut }], 1);
+        await clock.advance(answerAfter);
+        withdrawals.answered(1);
+        await clock.advance(Math.max(0, limits.stop_wait_ms - margin - answerAfter));
+        assert.ok(stops === 1 && answerAfter < limits.stop_wait_ms - margin, `${nodes} nodes, ${answerAfter} ms`);
+      }
+    }
+  }
 });
 
 test('heartbeat budget: a hung daemon is given 75 s among 1,000 nodes, and not 15 of their periods', async () => {

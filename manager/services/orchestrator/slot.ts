@@ -1,6 +1,7 @@
 /** Decides about the tasks of one slot: a replica's number, or one node of a global service. */
 import { must } from '../../../lib/assert.js';
 import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
 import type { TaskError } from '../../../model/reasons.js';
 import { stopTimeOf } from '../../../model/route/drain.js';
 import { isCompletion, isJob, isOfCurrentRun } from '../../../model/service/job-runs.js';
@@ -46,7 +47,7 @@ import { stopVoluntarily } from './voluntary-stop.js';
 
 /** In swarmkit's wording. */
 const NODE_UNFIT: TaskError = { err: 'assigned node no longer meets constraints', reason_code: 'node_unfit' };
-const STOP_SLACK_MS = 60_000; // swarmkit waits a minute for a task to stop before its successor starts anyway
+const STOP_SLACK_MS = limits.stop_wait_ms; // swarmkit waits a minute for a task to stop before its successor starts anyway
 
 /**
  * Returns the state of a slot, given all its tasks:

@@ -49,11 +49,14 @@ interface Waiting extends Withdrawal {
 
 /**
  * Returns how long the answer to a question is waited for. A node that has lost its manager still serves clients, and in
- * a large cluster it takes longer to notice that.
+ * a large cluster it takes longer to notice that. The waits for a task's end do not grow with the cluster, so this is
+ * capped, and runs at the same time as the drain.
  */
 export const patienceFor = (question: Pick<InForceQuestion, 'task_ids' | 'drain'>, view: StoreView): Millis =>
-  Math.max(limits.endpoint_withdrawal_ms, SEARCH_PERIODS * computeMinPeriod(view)) +
-  (question.task_ids.length > 0 ? drainIn(question) : 0);
+  Math.max(
+    limits.endpoint_withdrawal_ms + (question.task_ids.length > 0 ? drainIn(question) : 0),
+    Math.min(SEARCH_PERIODS * computeMinPeriod(view), limits.endpoint_withdrawal_ms_max),
+  );
 
 export class Withdrawals {
   readonly #options: WithdrawalsOptions;
@@ -89,7 +92,8 @@ export class Withdrawals {
     const { clock } = this.#options;
     for (const waiting of this.#questions.get(questionId)?.waiting ?? []) {
       const took = clock.monotonic() - waiting.since;
-      const slowness = waiting.routedIds.length > 0 ? Math.min(took, ROUTED_SLOWNESS) : took;
+      const slownessMax = waiting.routedIds.length > 0 ? ROUTED_SLOWNESS : limits.endpoint_withdrawal_ms_max - took;
+      const slowness = Math.min(took, slownessMax);
       const settle = Math.max(limits.endpoint_settle_ms, slowness, waiting.linger - took);
       waiting.cancel();
       waiting.cancel = clock.after(settle, () => this.end(waiting.id));
