@@ -82,6 +82,16 @@ test('starts: those that hang on every core delay the next one only for a moment
   assert.ok(received.includes('t0 starting'));
 });
 
+test('starts: many that hang delay the next one no longer than a few', async () => {
+  const { clock, engine, received, assign } = await createNode();
+  const start = engine.startContainer.bind(engine);
+  let starts = 0;
+  engine.startContainer = (id) => (++starts <= 7 ? new Promise(() => undefined) : start(id));
+  assign(...Array<TaskInput>(8).fill({}));
+  await clock.advance(limits.task_start_busy_ms + 1_500);
+  assert.ok(received.includes('t7 running'));
+});
+
 test('starts: a quick one is reported once, and a slow one also while it lasts', async () => {
   const quick = await createNode();
   quick.assign({});

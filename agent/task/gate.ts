@@ -11,8 +11,8 @@ interface WaitingCall {
  * longer counts: it does not load the engine, but waits, perhaps for minutes, for something else, such as the server of
  * a volume.
  *
- * Calls that share a core finish together, so there is a second limit, of one call for each core. It counts a call only
- * for `task_start_busy_ms`, since a few that hang would otherwise block all others.
+ * Calls that share a core finish together, so there is a second limit, of one call for each core. It is suspended
+ * while a counted call is older than `task_start_busy_ms`, since a few that hang would otherwise block all others.
  */
 export class Gate {
   readonly #places: number;
@@ -56,7 +56,8 @@ export class Gate {
 
   get #hasRoom(): boolean {
     const cores = Math.max(this.#countCores(), limits.task_starts_concurrent_min);
-    return this.#counted.size < this.#places && this.#onCores.size < cores;
+    const hasOverdueCall = this.#counted.size > this.#onCores.size;
+    return this.#counted.size < this.#places && (hasOverdueCall || this.#onCores.size < cores);
   }
   #count(id: symbol): void {
     this.#counted.add(id);
