@@ -61,3 +61,13 @@ test('heartbeat monitor: the host of a silent peer may die later', async () => {
   state.isHostUp = false;
   assert.equal(await pass(500), 'gone');
 });
+
+test('heartbeat monitor: a silent peer gets a new grace period too, and its extra time when it recovers', async () => {
+  const { monitor, state, pass } = setUp();
+  state.isHostUp = true;
+  assert.equal(await pass(10_000), 'silent');
+  monitor.watch('n1', 25_000, 5_000);
+  monitor.recordHeartbeat('n1');
+  assert.equal(await pass(30_000), 'recovered');
+  assert.equal(await pass(50), 'silent');
+});

@@ -19,6 +19,8 @@ interface Peer {
   grace: Millis;
   /** In the future during an `extra` time of `watch`. */
   heardAt: Millis;
+  /** The `extra` time that a silent peer gets when it is heard again. */
+  deferredExtra: Millis;
   state: 'heard' | 'pinged' | 'silent';
   cancel: Cancel;
 }
@@ -45,19 +47,25 @@ export class HeartbeatMonitor {
     this.#options = options;
   }
 
-  /** Starts a new grace period, unless the peer is silent already. `extra`: silence counts from so much later. */
+  /** Starts a new grace period; for a silent peer, when it is heard again. `extra`: silence counts from so much later. */
   watch(id: string, grace: Millis, extra: Millis = 0): void {
-    if (this.isSilent(id)) return;
-    const heardAt = Math.max(this.#now, this.#peers.get(id)?.heardAt ?? -Infinity) + extra;
+    const known = this.#peers.get(id);
+    if (known?.state === 'silent') {
+      known.grace = grace;
+      known.deferredExtra += extra;
+      return;
+    }
+    const heardAt = Math.max(this.#now, known?.heardAt ?? -Infinity) + extra;
     this.forget(id);
-    const peer: Peer = { grace, heardAt, state: 'heard', cancel: () => {} };
+    const peer: Peer = { grace, heardAt, deferredExtra: 0, state: 'heard', cancel: () => {} };
     this.#peers.set(id, peer);
     this.#schedule(id, peer);
   }
   recordHeartbeat(id: string): void {
     const peer = this.#peers.get(id);
     if (!peer) return;
-    peer.heardAt = Math.max(peer.heardAt, this.#now);
+    peer.heardAt = Math.max(peer.heardAt, this.#now + peer.deferredExtra);
+    peer.deferredExtra = 0;
     const wasSilent = peer.state === 'silent';
     peer.state = 'heard';
     if (wasSilent) this.#options.onRecovered(id);
