@@ -38,8 +38,8 @@ export class PackedPages {
 /** One version of a record, which keeps its packed form. */
 export interface PackableRecord {
   readonly record: ProjectedRecord;
-  /** The numbering of words that `packed` uses. */
-  edition: Packer | undefined;
+  /** The numbering of words that `packed` uses. A reference to its packer would keep all its words in memory. */
+  edition: number | undefined;
   /** Undefined: it cannot be packed. */
   packed: StoredItem | undefined;
 }
@@ -49,17 +49,24 @@ function packRecord(packer: Packer, { kind, value }: ProjectedRecord): PackedRec
   return kind === 'peers' ? packer.peer(value) : undefined;
 }
 
+/** One numbering of words. */
+interface Edition {
+  readonly number: number;
+  readonly packer: Packer;
+}
+
 /** What the sessions of a manager share. Words of removed services and nodes stay until the numbering begins again. */
 export class Packing {
   readonly #wordsMax: number;
-  #edition = new Packer();
+  #edition: Edition = { number: 0, packer: new Packer() };
 
   constructor(wordsMax: number = limits.packed_words_max) {
     this.#wordsMax = wordsMax;
   }
 
-  get edition(): Packer {
-    if (this.#edition.size >= this.#wordsMax) this.#edition = new Packer();
+  get edition(): Edition {
+    const { number, packer } = this.#edition;
+    if (packer.size >= this.#wordsMax) this.#edition = { number: number + 1, packer: new Packer() };
     return this.#edition;
   }
 }
@@ -67,7 +74,7 @@ export class Packing {
 /** Packs the records of one session. */
 export class SessionPacker {
   readonly #packing: Packing;
-  #edition: Packer | undefined;
+  #edition: number | undefined;
   /** By the number of a word: 1 if the agent has it. */
   #told = new Uint8Array();
   readonly #items: Uint8Array[] = [];
@@ -80,14 +87,14 @@ export class SessionPacker {
 
   /** Adds the record, after the words that the agent lacks. Returns false if it cannot be packed. */
   add(version: PackableRecord, pages: PackedPages): boolean {
-    const { edition } = this.#packing;
+    const { number: edition, packer } = this.#packing.edition;
     if (edition !== this.#edition) {
       this.#endRange(); // new words replace those that it uses
       this.#told.fill(0);
       this.#edition = edition;
     }
     if (version.edition !== edition) {
-      const packed = packRecord(edition, version.record);
+      const packed = packRecord(packer, version.record);
       version.edition = edition;
       version.packed = packed && pages.append(packed);
     }
