@@ -26,20 +26,22 @@ export interface Step {
 
 /** Longer than a new leader waits for the nodes. */
 const AFTER_ELECTION: Millis = 20_000;
+/** Includes the last round of records, which may follow a rest of 5 s (manager/cluster/sessions/deliveries.ts). */
+const AFTER_RECORDS: Millis = 7_000;
 const BRIEFLY: Millis = 3_000;
 const CALLS_AT_ONCE = 8;
 const AIMS = { create: 30_000, sessionsBack: 5_000 };
 
 export const STEPS: readonly Step[] = [
   { name: 'join', watch: 0, run: join },
-  { name: 'create', watch: BRIEFLY, run: create },
+  { name: 'create', watch: AFTER_RECORDS, run: create },
   { name: 'rest', watch: 10_000, run: () => Promise.resolve() },
   { name: 'network', watch: BRIEFLY, run: createUnusedNetwork },
   { name: 'tasks', watch: BRIEFLY, run: getTasks },
   { name: 'kill', watch: AFTER_ELECTION, isLimited: true, run: killLeader },
   { name: 'return', partOf: 'kill', watch: BRIEFLY, run: startKilled },
-  { name: 'lose', watch: BRIEFLY, run: loseTenth },
-  { name: 'update', watch: BRIEFLY, run: update },
+  { name: 'lose', watch: AFTER_RECORDS, run: loseTenth },
+  { name: 'update', watch: AFTER_RECORDS, run: update },
   { name: 'records', watch: 0, run: checkRecords },
 ];
 
