@@ -20,8 +20,7 @@ interface Setting {
   hasDowntime?: boolean;
 }
 
-/** Returns the time that the note names, or "" without a note. */
-async function findWait(keys: string, setting: Setting = {}): Promise<string> {
+async function listNotes(keys: string, setting: Setting): Promise<string[]> {
   const { state = 'running', oldImage = 'app:1', images = {}, hasDowntime = false } = setting;
   const { project } = loadFiles({ 'a.yml': `services: {web: {image: "app:2", ${keys}}}` });
   const spec = makeServiceSpec(must(convert(project, 'shop').services[0], 'a service'));
@@ -37,8 +36,11 @@ async function findWait(keys: string, setting: Setting = {}): Promise<string> {
   }));
   const findImageVolumes = (request: { images: string[] }) =>
     Promise.resolve({ images: known.filter(({ image }) => request.images.includes(image)) });
-  const notes = await describeSlowChecks({ cluster: { findImageVolumes }, call: localCall() }, [spec], forecast);
-  return notes.map((note) => /waits (\S+)/.exec(note)?.[1]).join();
+  return describeSlowChecks({ cluster: { findImageVolumes }, call: localCall() }, [spec], forecast);
+}
+/** Returns the time that the note names, or "" without a note. */
+async function findWait(keys: string, setting: Setting = {}): Promise<string> {
+  return (await listNotes(keys, setting)).map((note) => /waits (\S+)/.exec(note)?.[1]).join();
 }
 const CHECK = 'healthcheck: {test: check}';
 
@@ -63,6 +65,16 @@ test('slow checks: the image gives what the file leaves unset', async () => {
   assert.equal(await findWait('healthcheck: {interval: 5s}', { images }), '');
   assert.equal(await findWait('healthcheck: {disable: true}', { images }), '');
   assert.equal(await findWait(CHECK, { images: { 'app:2': { check_interval: 30e9, check_start_period: 1e9 } } }), '');
+});
+
+test('slow checks: following the advice for the check of a file or of an image ends the note', async () => {
+  const images = { 'app:2': { check_interval: 30e9 } };
+  for (const written of [[], ['test: check']]) {
+    const [note = ''] = await listNotes(written.length > 0 ? CHECK : '', { images });
+    const advised = [...note.matchAll(/"(\w+: \w+)"/g)].map(([, key]) => key);
+    assert.equal(await findWait(`healthcheck: {${[...written, ...advised].join(', ')}}`, { images }), '');
+    assert.equal(note.includes('x-ready'), written.length > 0, 'x-ready alone leaves the check of an image in force');
+  }
 });
 
 test('slow checks: the present tag stands in for an image that no node has', async () => {

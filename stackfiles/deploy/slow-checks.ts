@@ -29,9 +29,17 @@ export async function describeSlowChecks(
     const delay = findFirstCheckDelay(spec.task_template, images.flatMap((image) => checks.get(image) ?? [])[0]);
     if (delay === undefined || delay <= SLOW_ABOVE) return [];
     const time = formatDuration(delay);
-    const keys = `"start_period: ${time}" and "start_interval: 1s"`;
-    return `the update of ${spec.name} waits ${time} for a new task's first health check. To avoid that, add ${keys} to its healthcheck, or replace the check by x-ready`;
+    return `the update of ${spec.name} waits ${time} for a new task's first health check. To avoid that, ${describeRemedy(spec, time)}`;
   });
+}
+
+/**
+ * Once a file has a `healthcheck`, updates watch new tasks for several of its intervals. For a check that only the image
+ * has, a start period alone would therefore cost more time than it saves.
+ */
+function describeRemedy({ task_template }: ServiceSpec, interval: string): string {
+  if (!task_template.container_spec.healthcheck?.test.length) return 'give it a healthcheck with "interval: 5s"';
+  return `add "start_period: ${interval}" and "start_interval: 1s" to its healthcheck, or replace the check by x-ready`;
 }
 
 /** If no old task serves meanwhile, the new ones serve after a quick check (manager/services/orchestrator). */

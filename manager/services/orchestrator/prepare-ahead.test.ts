@@ -144,6 +144,14 @@ for (const availability of ['drain', 'pause'] as const) {
   });
 }
 
+test('prepare ahead: no old task stops for a prepared task whose node has become suspect', async () => {
+  const w = await beginUpdate();
+  const next = getPrepared(w);
+  await w.setNode(next.node_id, { status: { state: 'ready', reason_code: 'busy', message: 'it is busy' } });
+  await workUntilWait(w);
+  assert.deepEqual([reread(w, next).desired_state, runningOf(w, 'v1')], ['shutdown', 2]);
+});
+
 const withTemplate = (task_template: TaskSpecInput): ServiceSpecInput => ({ task_template });
 for (const [what, spec] of Object.entries<ServiceSpecInput>({
   'reserved memory': withTemplate({ resources: { reservations: { memory_bytes: 1e6 } } }),

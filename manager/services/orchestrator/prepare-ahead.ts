@@ -18,6 +18,7 @@ import { runsReady } from '../../../model/task/readiness.js';
 import { isAfter, isAtLeast, isWanted } from '../../../model/task/state.js';
 import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
 import { clusterLevel } from '../../rules/objects/levels.js';
+import { fitsOn } from '../../rules/placement/place.js';
 import type { Plan, Slot } from '../../rules/tasks/plan.js';
 import { isInPod } from '../../rules/tasks/pods.js';
 import { isDirty, isRefused, newTask, serves, takesTasks, tasksOfSlot } from '../../rules/tasks/task.js';
@@ -125,5 +126,5 @@ function isUsable(task: Task, service: Service, view: StoreView): boolean {
   if (isRefused(task) || isAfter(task.status.state, 'ready')) return false;
   if (task.node_id === '') return true;
   const node = view.nodes.get(task.node_id);
-  return node !== undefined && takesTasks(node, service) && !hasRuntimeFault(node);
+  return node !== undefined && takesTasks(node, service) && !hasRuntimeFault(node) && fitsOn(view, task, node.id);
 }

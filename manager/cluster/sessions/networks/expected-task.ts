@@ -29,7 +29,8 @@ const BLOCKED: readonly (TaskReason | undefined)[] = [
 export function expectsTask(service: Service, view: StoreView): boolean {
   if (service.stopped) return false;
   for (const task of view.tasks.byService(service.id))
-    if (isWanted(task) && !task.run && !getsNoTraffic(task, view) && !isStuck(task)) return true;
+    if (isWanted(task) && !task.run && !task.prepared_ahead && !getsNoTraffic(task, view) && !isStuck(task))
+      return true;
   return false;
 }
 

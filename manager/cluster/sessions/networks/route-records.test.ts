@@ -202,6 +202,15 @@ test('route records: a task is expected through a crash, but not in a crash loop
   assert.equal(n1().routes.get('web')?.expects_task, true, 'its tasks run again');
 });
 
+test('route records: a task that is prepared for a later batch of an update is not expected', async () => {
+  const { w, n1 } = await world();
+  for (const [index, task] of w.wanted('web').entries()) {
+    const change = index === 0 ? { prepared_ahead: true } : { status: { ...task.status, reason_code: 'no_node' } };
+    await w.write({ action: 'update', kind: 'task', object: { ...task, ...change } as typeof task });
+  }
+  assert.equal(n1().routes.get('web')?.expects_task, false);
+});
+
 test('route records: no task is expected of a service that is stopped, has no replicas or waits for its data', async () => {
   const { w, n1 } = await world();
   const isExpected = async () => rest(w).then(() => n1().routes.get('web')?.expects_task);
