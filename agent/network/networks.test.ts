@@ -3,18 +3,10 @@ import test from 'node:test';
 import { must } from '../../lib/assert.js';
 import { hasCode, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import { describeNetworkFact } from '../../model/network/fact-text.js';
 import type { NetworkChangesInput } from '../../proto/gen/swarm/v1/NetworkChanges.js';
 import { assignedTask } from '../testing/agent.js';
-import {
-  changesOf,
-  endpointRecord,
-  expected,
-  networkRecord,
-  node,
-  OF_TASK,
-  WEB,
-  toSentences,
-} from '../testing/network.js';
+import { changesOf, endpointRecord, expected, networkRecord, node, OF_TASK, WEB } from '../testing/network.js';
 
 const TASK = assignedTask('t1', {
   networks: [
@@ -130,7 +122,8 @@ test('networks: a container with another hardware address than in the records is
   const [one] = await engine.listContainers(OF_TASK);
   const endpoint = { addresses: ['10.0.1.11'], mac: '3e:00:00:00:00:01', options: {} };
   await engine.connectNetwork('net-a', must(one, 'the container').id, endpoint);
-  const surplus = toSentences(await networks.facts()).filter((line) => !toSentences(expected(WEB)).includes(line));
+  const usual = expected(WEB).map(describeNetworkFact);
+  const surplus = (await networks.facts()).map(describeNetworkFact).filter((line) => !usual.includes(line));
   assert.deepEqual(surplus, [
     'address 10.0.1.11 in net-a: its container has 3e:00:00:00:00:01, and other nodes send to 02:42:0a:00:01:0b',
   ]);
@@ -253,11 +246,8 @@ test('networks: a broken one, whose device is no port of its bridge, does not st
   };
   networks.update(changesOf(more), 'increment');
   await networks.settled();
-  const ports = (await networks.facts()).filter(({ code }) => code === 'port');
-  assert.deepEqual(
-    ports,
-    expected(WEB, more).filter(({ code }) => code === 'port'),
-  );
+  const isPort = ({ code }: { code: string }): boolean => code === 'port';
+  assert.deepEqual((await networks.facts()).filter(isPort), expected(WEB, more).filter(isPort));
   await networks.close();
 });
 
@@ -275,16 +265,16 @@ test('networks: if the kernel refuses an entry, the others are written, and it i
   networks.update(changesOf(more), 'increment');
   assert.match((await networks.settled()).err, /No buffer space available/);
   const refused = (line: string): boolean => line.startsWith('address 10.0.1.13 in ');
-  const all = toSentences(expected(WEB, more));
+  const all = expected(WEB, more).map(describeNetworkFact);
   assert.equal(all.filter(refused).length, 1);
   assert.deepEqual(
-    toSentences(await networks.facts()),
+    (await networks.facts()).map(describeNetworkFact),
     all.filter((line) => !refused(line)),
   );
   host.refused.clear();
   await clock.advance(1_000);
   assert.deepEqual(await networks.settled(), { err: '' });
-  assert.deepEqual(toSentences(await networks.facts()), all);
+  assert.deepEqual((await networks.facts()).map(describeNetworkFact), all);
   await networks.close();
 });
 
@@ -336,8 +326,8 @@ test('networks: the record on disk is put in force without a manager, and unknow
   const second = await open();
   assert.deepEqual(await second.settled(), { err: '' });
   assert.deepEqual(
-    toSentences(await second.facts()).filter((line) => !line.startsWith('network old')),
-    toSentences(expected(WEB)),
+    (await second.facts()).map(describeNetworkFact).filter((line) => !line.startsWith('network old')),
+    expected(WEB).map(describeNetworkFact),
   );
   assert.ok((await engine.listNetworks()).some(({ name }) => name === 'old'));
   second.update(changesOf(WEB), 'full');
