@@ -1,6 +1,9 @@
 /**
- * One node's agent: creates its parts and connects them. The worker compares the manager's assignments with the state
- * of the engine. Its reports go through the reporter and the session to the manager.
+ * The agent runs one node's tasks. This file creates its components and wires them together. The session receives
+ * assignments from a manager, the worker reconciles them with the containers in the Docker engine, and the reporter
+ * sends task statuses back through the session.
+ *
+ * A "withdrawal" removes this node's endpoints from the routing of all nodes, before its host or its engine stops.
  */
 import { Backoff } from '../lib/backoff.js';
 import { must } from '../lib/assert.js';
@@ -52,8 +55,8 @@ import { Worker } from './worker.js';
 export type StopReason = 'restart' | 'shutdown';
 
 /**
- * Pauses between attempts to reach the engine, and between rounds of attempts to reach managers (route.ts). The latter
- * start short, because an election takes half a second.
+ * Backoff between attempts to reach the engine, and between rounds of attempts to reach the managers. The backoff for
+ * managers starts lower, because a leader election takes only half a second.
  */
 const RECONNECT = { first: 200, most: 5_000 };
 const ROUNDS = { first: 100, most: 5_000 };
@@ -98,7 +101,7 @@ export class Agent {
   }
 
   /**
-   * Resolves when the record on disk has been read. The agent connects to the engine and the managers in the
+   * Resolves when the agent's state has been loaded from disk. The agent connects to the engine and the managers in the
    * background.
    */
   async start(): Promise<void> {
@@ -313,7 +316,7 @@ export class Agent {
         runtime,
         beforeUp: (told) => this.#prepare(told),
         onUp: (told, containers) => {
-          // The engine may have fixed a problem, or its absence may have been one.
+          // The engine may have fixed a problem of this host, or the problem may have been that the engine was down.
           if (facts || shortcomings?.known.length) shortcomings?.lookAgain();
           isUp = true;
           onInfo(told);
@@ -325,7 +328,7 @@ export class Agent {
         onStopping: ({ withHost }) => (withHost ? this.#beforeShutdown() : this.#beforeEngineStop()),
         onDown: () => {
           isUp = false;
-          if (!signal.aborted) sessions.describe(undefined); // otherwise the agent itself has stopped watching
+          if (!signal.aborted) sessions.describe(undefined); // if aborted, the agent is just stopping
         },
       },
       signal,
@@ -359,21 +362,23 @@ export class Agent {
     this.#withdrawal = withdrawal;
   }
 
-  /** Why this node has no session with a manager; "" if it has one, or has not tried all managers yet. */
+  /** Why this node has no session with a manager. "" if it has a session, or has not tried all managers yet. */
   get absence(): string {
     return this.#sessions?.absence(this.#options.ownPort() !== undefined) ?? '';
   }
-  /** Whether the reason for its absence is that it cannot reach the managers. */
+  /** Whether this node has no session because it cannot reach the managers. */
   get isCutOff(): boolean {
     return this.#sessions?.isCutOff ?? false;
   }
 
-  /** What this node and its tasks use. Undefined before the first measurement. */
+  /** The resource usage of this node and its tasks. Undefined before the first measurement. */
   get measured(): Measured | undefined {
     return this.#measured;
   }
 
-  /** Sends a new description of this node, after a change of its certificate, its trusted roots or its notice. */
+  /**
+   * Sends a new description of this node, after a change of its certificate, its trusted roots or its notice to users.
+   */
   describe(): void {
     this.#describe();
   }
@@ -409,8 +414,9 @@ export class Agent {
 
   /**
    * Stops the agent, then removes all its containers and networks, because the node leaves the cluster. Returns a
-   * description of the network parts that it could not remove; "" if none. Throws before it changes anything if the
-   * engine cannot be reached. Tunnels stay open until `stop`, so that their clients see the containers end.
+   * description of the network resources that could not be removed, or "" if there are none. Throws before changing
+   * anything if the engine is unreachable. Tunnels stay open until `stop`, so that their clients see the containers
+   * exit.
    */
   async leave(): Promise<string> {
     const { engine, nodeId, log } = this.#options;
@@ -431,15 +437,16 @@ export class Agent {
     await this.#sessions?.announceShutdown();
   }
   async #beforeEngineStop(): Promise<void> {
-    // The known facts may be a minute old, and a reload of the engine changes this one.
+    // Query the engine again: the cached info may be a minute old, and a reload of the engine can change
+    // `live-restore`.
     const keepsContainers = await this.#options.engine.info().then(
       ({ liveRestore }) => liveRestore,
-      () => false, // a needless withdrawal ends when the engine is back
+      () => false, // an unneeded withdrawal ends when the engine is back
     );
     await (keepsContainers ? this.#sessions?.announceEngineRestart() : this.#withdrawal?.run());
   }
 
-  /** Runs each time the engine becomes reachable. Tasks wait while this throws. */
+  /** Runs each time the engine becomes reachable. Tasks wait until this method has succeeded. */
   async #prepare({ rootDir }: EngineInfo): Promise<void> {
     try {
       await this.#tunnels?.volumeWork.removeLeft();
@@ -463,7 +470,7 @@ export class Agent {
     }
   }
 
-  /** Logs a failure and continues: what remains does no harm. */
+  /** Runs `action`, and only logs a failure, since the agent can continue without it. */
   async #tidy(failure: string, remove: () => Promise<void>): Promise<void> {
     try {
       await remove();

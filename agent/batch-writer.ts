@@ -5,7 +5,7 @@
  */
 import type { Database, Operation } from './database.js';
 
-/** Whether a database did not open because another process uses it. */
+/** Whether opening a database failed because another process uses it. */
 export const isLocked = (error: unknown): boolean =>
   error instanceof Error && 'code' in error && error.code === 'LEVEL_LOCKED';
 

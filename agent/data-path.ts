@@ -1,20 +1,23 @@
 /**
- * Finds the address of this node's end of overlay networks. A host may start before its networks are up, for example
- * when all hosts start at once after a power failure. Then it has no address, or only one in another network. No event
- * reports the right one, so this class checks until the host has it.
+ * Finds this node's data path address: the address of its end of overlay networks. A host may start before its networks
+ * are up, for example when all hosts start at once after a power failure. Then it has no address, or only an address in
+ * another network. No event reports the right address, so this class polls until the host has it.
  */
 import { isIP } from 'node:net';
 import { pause, type Clock, type Millis } from '../lib/clock.js';
 import { messageOf } from '../lib/errors.js';
 import type { Log } from '../lib/log.js';
 
-/** IP addresses: the one at which other nodes reach this node, and the one from which it sends. "": unknown. */
+/**
+ * `announced` is the IP address at which other nodes reach this node, and `local` is the address from which it sends.
+ * "" means unknown.
+ */
 export interface DataPath {
   announced: string;
   local: string;
-  /** `local` stands in for the intended address, which this host does not have yet. */
+  /** Whether `local` is a temporary substitute for the intended address, which this host does not have yet. */
   isStandIn?: boolean;
-  /** The user named an interface, which may get another address. */
+  /** Whether the user named an interface, whose address may change. */
   isOfInterface?: boolean;
 }
 
@@ -40,7 +43,7 @@ export class DataPathFinder {
   get known(): DataPath {
     return this.#known;
   }
-  /** Checks again. Returns whether this node has its intended address. */
+  /** Resolves the addresses again. Returns whether this node has its intended address. */
   async look(): Promise<boolean> {
     const { look, log } = this.#options;
     let err = 'no route to any manager';
@@ -66,7 +69,7 @@ export class DataPathFinder {
     return false;
   }
   /**
-   * Calls `onChange` each time the interface that the user named has another address of the same IP version, until
+   * Calls `onChange` each time the interface that the user named gets a different address of the same IP version, until
    * aborted.
    */
   async follow(signal: AbortSignal, onChange: () => void): Promise<void> {

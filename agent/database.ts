@@ -20,7 +20,10 @@ export type Databases = (path: string) => Database;
 
 export const onDisk: Databases = (path) => new CheckedDatabase(path);
 
-/** Throws when it is opened with damaged tables. LevelDB itself would read them. */
+/**
+ * A LevelDB database whose `open` throws if a table file is damaged. LevelDB itself would read damaged tables without
+ * an error.
+ */
 class CheckedDatabase implements Database {
   readonly #path: string;
   #opened: Level<string, Uint8Array> | undefined;

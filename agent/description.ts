@@ -1,3 +1,8 @@
+/**
+ * Builds the description that a node sends to the managers, from its engine's info and the node's own state. A
+ * "shortcoming" is a host requirement that is not met. A "fault" is a problem that only the node can detect, and that
+ * the managers raise an alert for.
+ */
 import type { HostSubnet } from '../proto/gen/swarm/v1/HostSubnet.js';
 import type { NodeFault } from '../proto/gen/swarm/v1/NodeFault.js';
 import type { OwnListener } from '../proto/gen/swarm/v1/OwnListener.js';
@@ -15,28 +20,28 @@ import type { EncryptionStatus } from '../proto/gen/swarm/v1/EncryptionStatus.js
 /** Maximum length of a shortcoming, and of each text of a fault. Managers refuse longer ones. */
 const SHORTCOMING_BYTES = 1024;
 
-/** A node's facts about itself, in addition to those of its engine. */
+/** What a node reports about itself, in addition to its engine's info. */
 export interface OwnFacts {
   /** What the node's administrator allows tasks to do (model/service/opt-ins.ts). */
   allowed: readonly string[];
   dataPathAddr: string;
   hostSubnets?: readonly HostSubnet[];
-  /** What the host lacks, one line for each. */
+  /** The host requirements that are not met, one line for each. */
   shortcomings: readonly string[];
   faults?: readonly NodeFault[];
-  /** What administrators should know; "" for nothing. */
+  /** A message for administrators, or "". */
   notice: string;
-  /** See NodeDescription. */
+  /** This node's public WireGuard key. See NodeDescription. */
   wireguardKey: string;
   encryption?: EncryptionStatus | undefined;
-  /** Why no task in an overlay network, or in an encrypted one, can start here. "": tasks can start. */
+  /** Why tasks in overlay networks, or in encrypted networks, cannot start on this node. "" if they can. */
   problems: { networks: string; encryption: string };
   tlsInfo?: TlsInfoInput | undefined;
-  /** See NodeDescription.docker_api. */
+  /** Where this node serves the Docker API. See NodeDescription.docker_api. */
   apiAt: string;
-  /** See NodeDescription.page. */
+  /** Where this node serves the web UI. See NodeDescription.page. */
   pageAt: string;
-  /** See NodeDescription.boot_id. */
+  /** Changes when the host reboots. See NodeDescription.boot_id. */
   bootId?: string | undefined;
   listeners?: readonly OwnListener[] | undefined;
   proxy?: ProxyStatus | undefined;
@@ -47,7 +52,7 @@ export interface OwnFacts {
 
 export function describeNode(info: EngineInfo, own: OwnFacts): NodeDescription {
   const { networks, encryption } = own.problems;
-  // Encryption is optional: a host that never had it lacks nothing.
+  // Encryption is optional, so its problem counts as a shortcoming only on a host that has had a WireGuard key.
   const lost = own.wireguardKey !== '' && encryption !== '' ? [`wireguard: ${encryption}`] : [];
   return makeNodeDescription({
     hostname: info.hostname,

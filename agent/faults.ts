@@ -1,6 +1,7 @@
 /**
- * Collects the faults of this host for the node's description, from which `swarm status` and the alerts learn them.
- * Each change is a write to the store, so a fault counts only when a later check has confirmed it.
+ * Tracks this host's faults: problems that only the node can detect. They go into the node's description, from which
+ * `swarm status` and the alerts read them. Each change is a write to the cluster's store, so faults are debounced: a
+ * fault counts only when a later check has confirmed it.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { DistributionPackaging } from '../host/distributions.js';
@@ -9,20 +10,23 @@ import type { Cancel, Clock, Millis } from '../lib/clock.js';
 import { limits } from '../lib/limits.js';
 import type { Fault, FaultCode } from '../model/node/faults.js';
 
-/** An error may differ with each attempt, for example by an id. */
+/**
+ * How often a confirmed fault's details may change. An error message may differ with each attempt, for example by an
+ * id.
+ */
 const REWORD_AFTER: Millis = 300_000;
 
 export interface FaultsOptions {
   clock: Clock;
-  /** Called when `lasting` has changed. */
+  /** Called when `confirmed` has changed. */
   onChange: () => void;
-  /** Must repeat the checks. Undefined: they repeat every few seconds anyway. */
+  /** Must run the checks again. May be undefined if they run every few seconds anyway. */
   recheck?: () => void;
 }
 
 interface Sighting {
   fault: Fault;
-  /** When the fault was first found, confirmed or reworded. */
+  /** When the fault was first found, confirmed, or last updated. */
   at: Millis;
   isLasting: boolean;
 }
@@ -41,7 +45,7 @@ export class Faults {
     return [...this.#byCheck.values()].flat().flatMap(({ fault, isLasting }) => (isLasting ? fault : []));
   }
 
-  /** Replaces what a check has found. A fault stays the same one while its `text` does. */
+  /** Replaces the faults that a check has found. A fault is identified by its `text`. */
   note(check: string, found: readonly Fault[]): void {
     if (this.#isStopped) return;
     const before = this.lasting;
@@ -51,7 +55,7 @@ export class Faults {
     if (sightings.some(({ isLasting }) => !isLasting)) this.#recheckLater();
     if (!isDeepStrictEqual(before, this.lasting)) this.#options.onChange();
   }
-  /** The same for a check that has one kind of fault. `detail`: its error; "" if there is none. */
+  /** Like `report`, for a check with only one kind of fault. `detail` is the check's error, or "" if it has passed. */
   noteError(kind: FaultKind, detail: string): void {
     this.note(kind.text, detail === '' ? [] : [{ ...kind, detail }]);
   }
@@ -79,14 +83,16 @@ export class Faults {
 
 export type FaultKind = Omit<Fault, 'detail'>;
 
-/** Describes work that the node repeats until it succeeds. */
+/** Returns the kind of fault for failing work that the node retries until it succeeds. */
 export const retried = (code: FaultCode, text: string): FaultKind => ({
   code,
   text,
   advice: 'Remove the cause on that host. The node keeps trying',
 });
 
-/** Describes the lack of a part that networks work without. It causes no alert. */
+/**
+ * Returns the kind of fault for a missing optional component, without which networks still work. It causes no alert.
+ */
 export const degraded = (part: OptionalPartName, packaging: DistributionPackaging | undefined): FaultKind => ({
   code: 'degraded',
   text: OPTIONAL_PARTS[part].loss,

@@ -1,19 +1,22 @@
 /** Paces an agent's heartbeats, and tells from their responses whether its manager keeps up. Pure. */
 import type { Millis } from '../lib/clock.js';
 
-/** Intervals without a response after which a manager counts as silent, besides twice the delay that it has reported. */
+/**
+ * The number of intervals without a response after which a manager counts as silent. Twice the delay that the manager
+ * has reported is added.
+ */
 const SILENT_AFTER = 4;
 
 /**
- * Time is counted in calls of `tick`. There are none while this process is stalled, so it does not blame the manager
+ * Time is counted in calls of `tick`. There are no calls while this process is stalled, so the manager is not blamed
  * for that time.
  */
 export class HeartbeatPacer {
-  /** By how much the managers are late, as they have last reported it. */
+  /** How far behind the managers are, as they last reported. */
   delay: Millis = 0;
   /** Half of the heartbeat period, so that one late heartbeat does no harm. */
   interval: Millis = 0;
-  /** Intervals since the first heartbeat that has no response, including that one. */
+  /** The number of intervals since the oldest unanswered heartbeat, including the interval in which it was sent. */
   #waited = 0;
   #skipped = 0;
 
@@ -30,8 +33,9 @@ export class HeartbeatPacer {
     this.#waited = 0;
   }
   /**
-   * Call it after each interval. Returns whether to send a heartbeat. Late managers get fewer, but enough for the grace
-   * period. One without a response is repeated rarely: that shows whether the manager's host still acknowledges.
+   * Call this after each interval. Returns whether to send a heartbeat. Managers that are behind get fewer heartbeats,
+   * but enough for the grace period. An unanswered heartbeat is repeated only rarely, which shows whether the manager's
+   * host still acknowledges packets.
    */
   tick(): boolean {
     if (this.#waited > 0) return this.#waited++ % SILENT_AFTER === 0;

@@ -1,9 +1,10 @@
 /**
- * Sends log lines of this node's containers to managers of earlier versions. Current managers read them from the
+ * Sends the log lines of this node's containers to managers of earlier versions. Current managers read logs from the
  * engine, through agent/server/node-server.ts.
  *
- * Owns: one publication for each subscription. Watches: the engine's log streams of the requested tasks. Writes: the
- * publication, with each task's lines in order. It reads from the engine no faster than the manager accepts lines.
+ * Owns: one publication (a stream of lines to the manager) for each subscription.
+ * Watches: the engine's log streams of the requested tasks.
+ * Writes: each task's lines in order, reading from the engine no faster than the manager accepts them.
  * Never: stores lines.
  */
 import { messageOf } from '../lib/errors.js';
@@ -19,7 +20,7 @@ export interface LogsOptions {
   engine: Engine;
   nodeId: string;
   log: Log;
-  /** Resolves to the container of a task, once there is one. */
+  /** Resolves to the id of a task's container, once the container exists. */
   containerId: (taskId: string, signal: AbortSignal) => Promise<string | undefined>;
 }
 
@@ -77,7 +78,7 @@ export class Logs {
   }
 }
 
-/** Splits lines into portions that fit into one publication, by their number and their bytes. */
+/** Splits lines into batches that fit into one message, by their number and their bytes. */
 function* portions(lines: readonly EngineLogLine[]): Generator<EngineLogLine[]> {
   let portion: EngineLogLine[] = [];
   let bytes = 0;
@@ -95,8 +96,8 @@ function* portions(lines: readonly EngineLogLine[]): Generator<EngineLogLine[]> 
 }
 
 /**
- * Yields the engine's lines. An error of the engine is the last item, so that callers can tell it from a failure to
- * send.
+ * Yields the engine's lines. An error of the engine is yielded as the last item, so that callers can tell it from a
+ * failure to send.
  */
 async function* linesOf(
   engine: Engine,

@@ -1,6 +1,7 @@
 /**
- * One connection to a manager, from the first packet to the end of its session. A manager that takes too long makes it
- * slow, and the agent may then try another. It ends only if the manager's host does not answer, or after SILENCE_MAX.
+ * One connection to a manager, from the first packet to the end of its session. If the manager takes too long, the
+ * connection is reported as slow, and the agent may try another manager meanwhile. A slow connection is closed only if
+ * the manager's host does not answer, or after SILENCE_MAX.
  */
 import { onBeat } from '../lib/beats.js';
 import { nanosToMillis, type Cancel, type Clock, type Millis } from '../lib/clock.js';
@@ -14,7 +15,10 @@ import { afterListening } from './pause.js';
 import type { ConnectionAttempt, Ended } from './route.js';
 import type { Link, SessionStream } from './transport.js';
 
-/** `dialing`: until the manager's kernel accepts. `handshaking`: TLS. `connected`: until the welcome. */
+/**
+ * `dialing`: until the manager's kernel accepts the connection. `handshaking`: during the TLS handshake. `connected`:
+ * until the manager's welcome message.
+ */
 export type ConnectionPhase = 'dialing' | 'handshaking' | 'connected' | 'welcomed' | 'ended';
 
 export interface ConnectionEvents {
@@ -22,7 +26,7 @@ export interface ConnectionEvents {
   /** The phase is `welcomed` before the first call. */
   onMessage(message: ManagerMessage): void;
   onSlow(outcome: Ended): void;
-  /** A manager that was slow sends a message again. */
+  /** Called when a manager that was slow sends a message again. */
   onRecovered(): void;
   /** Called once, also after `end`. No other call follows. */
   onEnd(outcome: Ended): void;
@@ -43,9 +47,12 @@ export class ManagerConnection {
   #phase: ConnectionPhase = 'dialing';
   #connectedAfter: Millis | undefined;
   #welcomedAt: Millis | undefined;
-  /** Set while the manager takes too long. `isReported`: its host has answered since. */
+  /**
+   * Set while the manager takes too long. `isReported` means that its host has answered since, and `onSlow` has been
+   * called.
+   */
   #overdue: { since: Millis; detail: string; isReported: boolean } | undefined;
-  /** The timeout of the phase, or the next heartbeat. */
+  /** Cancels the timeout of the current phase, or the timer of the next heartbeat. */
   #cancelTimer: Cancel;
   #cancelHostCheck: Cancel | undefined;
 
@@ -74,7 +81,7 @@ export class ManagerConnection {
   get isSlow(): boolean {
     return this.#overdue?.isReported ?? false;
   }
-  /** Whether messages that can wait should wait. */
+  /** Whether the manager is not keeping up, so that non-urgent messages should be held back. */
   get isBehind(): boolean {
     return this.heartbeats.isOverdue || (this.#stream.isBehind?.() ?? false);
   }
@@ -104,7 +111,7 @@ export class ManagerConnection {
     this.#events.onConnected();
   }
   #receive(message: ManagerMessage): void {
-    // Before the welcome, a heartbeat only checks this host.
+    // Ignore heartbeats before the welcome: the manager sends them only to check this host.
     if (this.#phase === 'ended' || (this.#phase !== 'welcomed' && message.heartbeat)) return;
     const wasSlow = this.isSlow;
     this.#clearOverdue();

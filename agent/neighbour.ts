@@ -1,7 +1,7 @@
 /**
- * Makes the kernel look for the hardware address of an unreachable neighbour sooner. By itself, the kernel sends one
- * ARP request a second (the rate that RFC 1122, 2.3.2.1, recommends), however many packets wait. While tasks keep
- * sending to an unreachable node, it keeps this rate, and notices a repaired connection up to a second late.
+ * Makes the kernel resolve the MAC address of an unreachable neighbour sooner. By itself, the kernel sends one ARP
+ * request a second (the rate that RFC 1122, 2.3.2.1, recommends), however many packets wait. While tasks keep sending
+ * to an unreachable node, the kernel keeps this rate, and notices a repaired connection up to a second late.
  */
 import { isIP } from 'node:net';
 import { SwarmError } from '../lib/errors.js';

@@ -1,7 +1,9 @@
 /**
- * Connects the managers with this node's networks. It passes on their changes, confirms when these are in force,
- * answers checks, and reports containers that users run by hand, and the open requests of the node's proxy. If a change cannot be put in force, it reports the
- * error, and reports again after each retry for as long as the session lasts.
+ * Handles the network messages of the agent's session with a manager. It passes changes on to the node's networks and
+ * proxy, acknowledges them once they are applied, and responds to diagnostic checks. It also reports standalone
+ * containers (`docker run --network`), and the removed tasks to which the proxy still has open requests.
+ *
+ * If a change cannot be applied, the error is reported, and again after each retry for as long as the session lasts.
  */
 import type { Clock, Millis } from '../lib/clock.js';
 import { messageOf } from '../lib/errors.js';
@@ -19,13 +21,13 @@ import type { Paths } from './network/paths/paths.js';
 import type { Outcome } from './network/record-reconciler.js';
 import type { SessionSender } from './session-receiver.js';
 
-/** The node checks its networks this often anyway, which finds most solutions. */
+/** The node checks its networks this often anyway, which fixes most problems. */
 const RETRY_MOST: Millis = 10_000;
 const RETRY_FIRST: Millis = 1_000;
 
 export interface ToldNetworks {
   update(changes: NetworkChanges, kind: 'full' | 'increment'): void;
-  /** Resolves when all endpoint changes up to this call are in force, or have failed. */
+  /** Resolves when all endpoint changes up to this call are applied, or have failed. */
   applied(): Promise<Outcome>;
   /** Returns what is in force, as facts of model/network/facts.ts. */
   facts(): Promise<NetworkFact[]>;
@@ -40,14 +42,17 @@ export class NetworkTalk {
   readonly #networks: ToldNetworks;
   readonly #proxy: ToldProxy | undefined;
   readonly #clock: Clock;
-  /** Sends to the manager of the present session. */
+  /** Sends to the manager of the current session. */
   readonly #send: SessionSender;
-  /** Undefined before the first report. */
+  /** The standalone containers that were last reported. Undefined before the first report. */
   #attached: readonly AttachedContainer[] | undefined;
   #openRequests: readonly string[] = [];
   /** Counts the received changes. An error for an earlier count is obsolete. */
   #told = 0;
-  /** The counts of the last change that a manager wants confirmed, and of the last one that was. */
+  /**
+   * The values of `#receivedCount` for the last change that a manager wants acknowledged, and for the last change that
+   * was applied.
+   */
   #wanted = 0;
   #confirmed = 0;
 
@@ -62,7 +67,7 @@ export class NetworkTalk {
     if (!networks) return;
     const set = kind === 'full' && !resumes_networks ? 'full' : 'increment';
     this.#networks.update(networks, set);
-    // The proxy may ask a new task only when the kernel knows the way to it.
+    // The proxy may send requests to a new task only when the kernel can reach the task.
     const inForce = this.#networks.applied().then(async (outcome) => {
       this.avoid();
       await this.#proxy?.update(networks, set);
@@ -87,7 +92,7 @@ export class NetworkTalk {
     );
   }
   /**
-   * Called when a session begins. An empty list is sent too: managers may still know containers that ended while there
+   * Called when a session begins. An empty list is sent too: managers may still know containers that exited while there
    * was no session.
    */
   begun(): void {
@@ -125,7 +130,7 @@ export class NetworkTalk {
     pause = RETRY_FIRST,
   ): void {
     void inForce.then(({ err, isStopped }) => {
-      // the later changes are applied together with these, and get their own answer
+      // The later changes are applied together with these, and get their own acknowledgement.
       if (told !== this.#told && err !== '') return;
       if (err !== '' || this.#confirmed < this.#wanted) reply({ network_ack: { sequence, err } });
       if (err === '') this.#confirmed = Math.max(this.#confirmed, told);

@@ -1,3 +1,4 @@
+/** The dependencies and settings of an agent. "Undefined:" in a comment says what happens if the option is left out. */
 import type { Clock } from '../lib/clock.js';
 import type { DiskSpace } from '../lib/disk.js';
 import type { Log } from '../lib/log.js';
@@ -21,44 +22,47 @@ import type { Meter } from './usage/meter.js';
 
 export interface AgentOptions {
   nodeId: string;
-  /** Connects to managers: `grpcTransport(identity)`. */
+  /** Connects to managers: `createGrpcTransport(identity)`. */
   transport: Transport;
   /** Addresses (host:port) of the known managers. Called before each attempt. */
   managers: () => readonly string[];
   engine: Engine;
-  /** Makes the readiness checks of tasks: `hostProbes(…)`. */
+  /** Runs the readiness checks of tasks: `createHostProbes(…)`. */
   probes: Probes;
-  /** The agent keeps its record in `<stateDir>/agent`. */
+  /** The agent keeps its state in `<stateDir>/agent`. */
   stateDir: string;
-  /** Default: a database on the host's disk. */
+  /** Opens the agent's databases. Default: LevelDB on the host's disk. */
   databases?: Databases;
-  /** Returns where it keeps its write records: `createJournalFile(…)`. Undefined: they end with the agent. */
+  /**
+   * Returns the storage for the records of which services have written to which directories: `createJournalFile(…)`.
+   * Undefined: the records are kept only in memory.
+   */
   journalStorage?: (engineFolder: string) => JournalStorage;
-  /** Folder for the files of tasks' secrets and configs. A tmpfs is mounted there if it is not one yet. */
+  /** Folder for the files of tasks' secrets and configs. A tmpfs is mounted there unless it is already on a tmpfs. */
   tasksDir: string;
   /** Default: the files in `tasksDir`. */
   taskFiles?: TaskFiles;
-  /** Path of the Docker API's socket on this host. Undefined: there is none. */
+  /** Path of the socket on which swarmd serves the Docker API on this host. Undefined: there is none. */
   dockerApi?: string | undefined;
-  /** Where this host serves that API over the network as a manager, as "address:port". Undefined: nowhere. */
+  /** Where this host serves the Docker API over the network as a manager, as "address:port". Undefined: nowhere. */
   apiAt?: string | undefined;
-  /** See NodeDescription.page. */
+  /** Where this host serves the web UI as a manager. See NodeDescription.page. */
   pageAt?: string | undefined;
-  /** See NodeDescription.boot_id. */
+  /** Changes when the host reboots. See NodeDescription.boot_id. */
   bootId?: string;
-  /** See NodeDescription.listeners. */
+  /** The ports on which swarmd itself listens. See NodeDescription.listeners. */
   listeners?: readonly OwnListener[];
   /** What tasks may do beyond a plain container. See model/service/opt-ins.ts. */
   allowed: readonly string[];
-  /** Returns what this host lacks to be a node. */
+  /** Returns the requirements for a node that this host does not meet. */
   shortcomings?: FindShortcomings | undefined;
   /** Returns the space on the disk that contains a folder. Undefined: no images are removed to free space. */
   disk?: (folder: string) => DiskSpace;
-  /** Reads what the host and its containers use. Undefined: the node takes no samples. */
+  /** Reads the resource usage of the host and its containers. Undefined: the node takes no usage samples. */
   meter?: Meter | undefined;
-  /** Undefined: the node keeps no lines of its tasks. */
+  /** Where the node stores the logs of its tasks. Undefined: it stores none. */
   logHost?: LogHost | undefined;
-  /** Default: one that answers containers at the gateways of their networks. */
+  /** Default: a name server that answers containers at the gateways of their networks. */
   nameServer?: NetworksOptions['nameServer'];
   /** Undefined: the node does not probe its paths to other nodes. */
   sendProbe?: NetworksOptions['sendProbe'];
@@ -70,15 +74,20 @@ export interface AgentOptions {
    * manager. Called repeatedly.
    */
   ownPort: () => number | undefined;
-  /** Finds the address of this node's end of overlay networks. Called until there is one. */
+  /** Finds the address of this node's end of overlay networks. Called until it finds an address. */
   dataPath: () => Promise<DataPath>;
   clock: Clock;
   random: Random;
   log: Log;
-  /** Creates this node's end of the managers' tunnels: `nodeTunnels(…)`. Undefined: their requests are ignored. */
+  /**
+   * Creates this node's end of the tunnels through which managers send it requests: `createNodeTunnelsFactory(…)`.
+   * Undefined: the managers' tunnel requests are ignored.
+   */
   tunnels?: CreateTunnels | undefined;
-  /** Creates the proxy that serves routes: a `ProxyOnDemand`. Undefined: the node serves none. */
+  /** Creates the reverse proxy that serves HTTP routes: a `ProxyOnDemand`. Undefined: the node serves no routes. */
   proxy?: CreateProxy | undefined;
-  /** Learns what the managers say about this node. Undefined: the agent runs alone. */
+  /**
+   * The node that runs the agent. It receives the managers' updates about this node. Undefined: the agent runs alone.
+   */
   owner?: AgentOwner;
 }

@@ -1,4 +1,7 @@
-/** What an agent exchanges with the node that runs it: what managers say about the node, and what they should know. */
+/**
+ * The interface between an agent and its "owner", the node that runs it. The agent passes on the managers' updates
+ * about the node, and asks the owner for the node's part of its description.
+ */
 import type { Millis } from '../lib/clock.js';
 import type { NodeFault } from '../proto/gen/swarm/v1/NodeFault.js';
 import type { TlsInfoInput } from '../proto/gen/swarm/v1/TlsInfo.js';
@@ -7,34 +10,37 @@ import type { NodeRole } from '../proto/types.js';
 export interface SessionFacts {
   /** Address of the manager that this agent is connected to. */
   addr: string;
-  /** Whether this node may read the swarm, even as a worker. */
+  /** Whether this node may read the cluster's state, even as a worker. */
   mayRead: boolean;
 }
 
-/** What a manager says about this node. Any field may be the same as before. */
+/** A manager's update about this node. Any field may be unchanged. */
 export interface NodeUpdate extends SessionFacts {
-  /** Addresses of all managers. A manager always knows at least itself, so an empty list says nothing. */
+  /** Addresses of all managers. A manager always knows at least itself, so an empty list carries no information. */
   managers: readonly string[];
   /** The role that this node should have. */
   role: NodeRole;
-  /** For the administrator of this node; "" for nothing. */
+  /** A message for the administrator of this node, or "". */
   notice: string;
-  /** The root certificates (PEM) that this node must trust. The first must sign its certificate. */
+  /** The root certificates (PEM) that this node must trust. The node's certificate must be signed by the first root. */
   roots: string;
-  /** The node requests that certificate at some moment within this time. */
+  /** The node requests a certificate from that first root at some moment within this time. */
   rootsWithin: Millis;
 }
 
 export interface AgentOwner {
-  /** Facts about this node's certificate, and what administrators should know or "". Called for each description. */
+  /**
+   * Returns information about this node's certificate, a notice for administrators or "", and the owner's faults.
+   * Called for each node description.
+   */
   describe(): { tlsInfo: TlsInfoInput; notice: string; faults?: readonly NodeFault[] | undefined };
   /** Called at the beginning of each session, and on each change. */
   onUpdate(update: NodeUpdate): void;
-  /** Called when a session or an attempt ends. */
+  /** Called when a session or a connection attempt ends. */
   onSessionEnded(): void;
   /**
-   * Called when a manager reports that this machine is a copy of a node that runs on another. The tasks here stop.
-   * Repeated with each attempt, until `onUpdate`.
+   * Called when a manager reports that this machine is a clone of a node that runs on another machine. The tasks here
+   * stop. Repeated with each connection attempt, until `onUpdate` is called.
    */
   onCopied(reason: Error): void;
 }

@@ -1,23 +1,23 @@
 /**
- * Watches for unreachable managers to come back. When the network works again, a node should not have to wait for the
- * end of a pause, or for TCP, which repeats its packets at ever longer intervals.
+ * Probes unreachable managers to notice at once when they come back. When the network works again, a node should not
+ * have to wait for the end of its backoff, or for TCP, which retransmits at ever longer intervals.
  */
 import { pause, type Clock, type Millis } from '../lib/clock.js';
 
 /**
- * Time between two knocks at one manager, and the timeout of each. If connecting takes longer, only the ordinary
- * attempts succeed.
+ * The time between two probes of one manager, and the timeout of each probe. If connecting takes longer, only the
+ * regular connection attempts succeed.
  */
 const PERIOD: Millis = 250;
-/** The same for a manager that answers. */
+/** The time between two probes of a manager that is reachable. */
 const CALM_PERIOD: Millis = 5_000;
 
 /** Returns whether the address accepts a TCP connection, and closes it at once. False when aborted. */
 export type Knock = (addr: string, signal: AbortSignal) => Promise<boolean>;
 
 /**
- * Resolves when a manager that was silent answers, or when aborted. A manager that answers is mostly left alone: the
- * network is not its problem, and it may be overloaded already.
+ * Resolves when a manager that was unreachable accepts a connection, or when aborted. A reachable manager is probed
+ * only rarely: the network is not its problem, and it may already be overloaded.
  */
 export async function untilBack(
   addrs: readonly string[],

@@ -1,3 +1,4 @@
+/** Removes the containers and networks of a node that leaves its cluster. */
 import { isOfTask } from '../engine/own-containers.js';
 import { hasCode, messageOf } from '../lib/errors.js';
 import type { Log } from '../lib/log.js';
@@ -7,8 +8,8 @@ import { Networks, type NetworksOptions } from './network/networks.js';
 import { removeContainer } from './worker.js';
 
 /**
- * Stops and removes all containers that this node's agent has created. Throws ENGINE_UNREACHABLE. If the engine refuses
- * to remove one, it stays: as with Docker, this does not keep the node from leaving its cluster.
+ * Stops and removes all containers that this node's agent has created. Throws ENGINE_UNREACHABLE. A container that the
+ * engine refuses to remove stays: as with Docker, this does not keep the node from leaving its cluster.
  */
 export async function removeAllContainers(engine: Engine, nodeId: string, log: Log): Promise<void> {
   const containers = (await engine.listContainers({ [NODE_LABEL]: nodeId })).filter(isOfTask);

@@ -1,9 +1,11 @@
 /**
- * Sends the status of this node's tasks to the manager.
+ * Sends the statuses of this node's tasks to the manager, in batches.
  *
- * Owns: for each task, the latest status that is not acknowledged yet. Writes: one report at a time, through `send`.
- * Meanwhile it collects the latest status of each task for the next report. Never: lets a task's state go back, or
- * drops a status before the manager has acknowledged (that is, stored) it or a later one.
+ * Owns: for each task, the latest status that is not acknowledged yet.
+ * Writes: one report at a time, through `send`. Meanwhile it collects the latest status of each task for the next
+ * report.
+ * Never: lets a task's state go back, or drops a status before the manager has acknowledged (that is, stored) that
+ * status or a later one.
  */
 import type { Cancel, Clock, Millis } from '../lib/clock.js';
 import { cut } from '../lib/cut.js';
@@ -13,7 +15,7 @@ import type { StatusReportInput } from '../proto/gen/swarm/v1/StatusReport.js';
 import type { TaskStatus } from '../proto/types.js';
 
 /**
- * Time for which a report waits for further statuses after the first. A task's first steps happen almost at once, and
+ * How long a report waits for further statuses after the first. A task's first state changes happen almost at once, and
  * so do those of other new tasks.
  */
 const BATCH_DELAY: Millis = 5;
@@ -121,7 +123,7 @@ export class Reporter {
   }
 }
 
-/** Cuts the texts, as the manager would. Otherwise, long errors of an engine could make a report too large to send. */
+/** Truncates the texts, as the manager would. Otherwise, long engine errors could make a report too large to send. */
 function bounded(status: TaskStatus): TaskStatus {
   const text = (long: string): string => cut(long, limits.status_text_bytes_max);
   return { ...status, message: text(status.message), err: text(status.err), warning: text(status.warning) };

@@ -1,11 +1,11 @@
 /**
  * Decides which manager an agent tries next, and when. Pure: session.ts acts on the decisions.
  *
- * Attempts are made in rounds. A round tries each address once, without pauses: first the manager that another one
- * has named, then the known managers in their order, and last the one that was just lost. After such a loss, the order
- * begins anywhere, so that the agents of one manager spread over the others. Pauses are only between rounds, and grow.
- * So an agent finds another manager within milliseconds, unless a large cluster asks it to wait. The effort stays
- * bounded if managers name each other, are dead, or have no leader.
+ * Attempts are made in rounds. A round tries each address once, without delay: first the leader that another manager
+ * has named, then the known managers in their order, and last the manager that was just lost. After such a loss, the
+ * order starts at a random position, so that the agents of one manager spread over the others. There is a growing
+ * backoff only between rounds. So an agent finds another manager within milliseconds, unless a large cluster asks it to
+ * wait. The effort stays bounded if managers redirect to each other, are dead, or have no leader.
  */
 import type { Backoff } from '../lib/backoff.js';
 import type { Millis } from '../lib/clock.js';
@@ -13,37 +13,50 @@ import { hasCode, SwarmError } from '../lib/errors.js';
 import type { Random } from '../lib/random.js';
 
 /**
- * A session that lasted this long was a success, and a new round begins after it. After a shorter one, the next
- * attempts may have to pause.
+ * A session that lasted this long was a success, and a new round begins after it. After a shorter session, the next
+ * attempts may have to back off.
  */
 const STEADY: Millis = 1_000;
-/** TCP takes one round trip. A manager that needs longer is dead, or its network is so slow that another serves better. */
+/**
+ * A TCP connect takes one round trip. A manager that needs longer is dead, or its network is so slow that another
+ * manager is a better choice.
+ */
 const CONNECT_TIMEOUT: Millis = 1_000;
-/** If no manager can be reached, the network or this host may be slow. So each such round allows more time. */
+/**
+ * If no manager can be reached, the network or this host may be slow. So each failed round doubles the timeout, up to
+ * this maximum.
+ */
 const CONNECT_TIMEOUT_MAX: Millis = 8_000;
 /**
- * The next connection may take this many times as long as the last one. On a busy machine, an abandoned handshake is
- * wasted work.
+ * The next connection may take this many times as long as the last connection did. On a busy machine, an abandoned
+ * handshake is wasted work.
  */
 const OF_LAST_CONNECT = 3;
-/** A multiple of each possible number of other managers. */
+/**
+ * The number of random start positions. It is divisible by each possible number of other managers, so that agents
+ * spread evenly.
+ */
 const STARTS = 60;
-/** These reasons usually end all sessions of a manager at once. */
+/** These errors usually end all sessions of a manager at once. */
 const ENDS_ALL = ['UNREACHABLE', 'RAFT_NOT_LEADER', 'RAFT_STOPPED'] as const;
-/** A manager whose host has accepted the connection gets this many times as long, before the next one is tried too. */
+/**
+ * Once a manager's host has accepted the connection, the handshake may take this many times the connect timeout, before
+ * the next manager is tried too.
+ */
 const WHEN_BUSY = 4;
 /**
- * Time from the connection to the welcome. A manager without a leader says so soon. Otherwise the leader first stores
- * this node's state. Raft gives that up after 4 s without a majority, or after 15 s if managers are slow.
+ * The time allowed from the connection to the manager's welcome message. A manager without a leader says so soon.
+ * Otherwise the leader first stores this node's state. Raft gives up that write after 4 s without a majority, or after
+ * 15 s if managers are slow.
  */
 const WELCOME_TIMEOUT: Millis = 20_000;
 /**
- * The same two in a large cluster, in multiples of `returnWithin`: 15 s and two minutes with 1,000 nodes. The other
- * managers are probably busy with the handshakes of a crowd too.
+ * The handshake and welcome timeouts in a large cluster, in multiples of `returnWithin`: 15 s and two minutes with
+ * 1,000 nodes. The other managers are probably busy with the handshakes of many agents too.
  */
 const IN_A_CROWD = { handshake: 6, welcome: 48 };
 
-/** The timeouts are those of the phases in manager-connection.ts. */
+/** One attempt to connect to a manager, with a timeout for each phase of the connection. */
 export interface ConnectionAttempt {
   addr: string;
   connectTimeout: Millis;
@@ -51,10 +64,12 @@ export interface ConnectionAttempt {
   welcomeTimeout: Millis;
 }
 
-/** `isDead`: no manager could be reached in the round before the pause. */
+/**
+ * Either an attempt, or a backoff between rounds. `isDead` means that no manager could be reached in the last round.
+ */
 export type RouteStep = ConnectionAttempt | { pause: Millis; isDead: boolean };
 
-/** How an attempt has ended or become slow. It may have become a session before. */
+/** How a connection has ended or become slow, whether or not it had become a session. */
 export interface Ended {
   addr: string;
   reason: Error;
@@ -65,16 +80,19 @@ export interface Ended {
 }
 
 export class Route {
-  /** The time for a connection that managers have asked for, if that is longer than usual. */
+  /** The connect timeout that managers have asked for. It applies only if it is longer than the default. */
   patience: Millis = 0;
-  /** See Welcome.return_within. */
+  /**
+   * Set by the managers of a large cluster. An agent that loses its manager waits for a random time between half of
+   * this value and all of it.
+   */
   returnWithin: Millis = 0;
   readonly #backoff: Backoff;
   readonly #random: Random;
   readonly #tried = new Set<string>();
   #leader: string | undefined;
   #lost: string | undefined;
-  /** Where the order of the other managers begins, from 0 to 1. */
+  /** Where the order of the other managers starts, as a fraction from 0 to 1. */
   #start = 0;
   #hasReachedAny = false;
   #lastConnect: Millis = 0;
@@ -86,7 +104,10 @@ export class Route {
     this.#random = random;
   }
 
-  /** `known`: addresses of managers, best first. `pending`: those at which a slow attempt still waits. */
+  /**
+   * `known` has the addresses of the managers, best first. `pending` has the addresses at which a slow attempt is still
+   * waiting.
+   */
   next(known: readonly string[], pending: readonly string[] = []): RouteStep {
     for (const addr of pending) this.#tried.add(addr);
     this.#hasReachedAny ||= pending.length > 0;
@@ -111,7 +132,7 @@ export class Route {
     };
   }
 
-  /** Called when a manager is reachable again: begins a new round without a pause. */
+  /** Called when a manager is reachable again. Begins a new round without a backoff. */
   restart(): void {
     this.#backoff.reset();
     this.#deadRounds = 0;
@@ -131,7 +152,7 @@ export class Route {
     this.#lastConnect = connectedAfter ?? this.#lastConnect;
     this.#leader = reason instanceof SwarmError ? reason.leader : undefined;
     if (lasted < STEADY || this.returnWithin === 0 || !ENDS_ALL.some((code) => hasCode(reason, code))) return 0;
-    // The first half belongs to the election, and to the other managers' links.
+    // Leave the first half of the time to the election, and to the other managers' connections to the new leader.
     return (this.returnWithin + this.#random.int(this.returnWithin)) / 2;
   }
 

@@ -1,4 +1,4 @@
-/** Checks the sequence of one session's messages, and passes them to the parts of the agent. */
+/** Checks the sequence numbers of a session's messages, and dispatches the messages to the agent's components. */
 import { must } from '../lib/assert.js';
 import { messageOf, swarmError } from '../lib/errors.js';
 import type { AgentMessageInput } from '../proto/gen/swarm/v1/AgentMessage.js';
@@ -20,11 +20,14 @@ import type { Link } from './transport.js';
 export type SessionSender = (message: AgentMessageInput) => void;
 
 export interface SessionHandlers {
-  /** `reply` sends to the manager of these assignments, or nowhere once its session has ended. */
+  /** `reply` sends to the manager that sent these assignments, or nowhere once that session has ended. */
   onAssignments(assignments: Assignments, reply: SessionSender): void;
-  /** `addr`: the manager that has sent the list. */
+  /** `addr` is the manager that has sent the list. */
   onManagers(managers: ManagerList, addr: string): void;
-  /** A manager asks which of its networks are in force here. `sequence` is that of its last assignments. */
+  /**
+   * Called when a manager asks which network configuration is in effect on this node. `sequence` is the number of the
+   * manager's last assignments.
+   */
   onNetworkCheck(check: NetworkCheck, sequence: number, reply: SessionSender): void;
   onLogRules(rules: LogRules): void;
   onLogRequest(request: LogRequest, link: Link): void;
@@ -32,20 +35,24 @@ export interface SessionHandlers {
   /** Called when a manager needs a connection to this node. */
   onTunnelRequest(request: TunnelRequest): void;
   /**
-   * Called when a manager reports that this machine is a copy of a node that is connected. Repeated with each attempt.
+   * Called when a manager reports that this machine is a clone of a node that is already connected. Repeated with each
+   * connection attempt.
    */
   onCopied(reason: Error): void;
   /** Called when a session has begun, and again when it continues under a leader that knows nothing of it yet. */
   onBegun(welcome: Welcome): void;
-  /** Called with the answer to `withdrawal_request`. */
+  /**
+   * Called when the managers confirm that all nodes have stopped routing to this node's tasks (the response to
+   * `withdrawal_request`).
+   */
   onWithdrawn(): void;
   /** Called when a session has ended, and with it the manager's requests for logs. */
   onEnded(): void;
 }
 
-/** Lasts for all sessions of the agent. */
+/** One instance serves all sessions of the agent. */
 export class SessionReceiver {
-  /** Of the network records that this node has. Null: unknown. */
+  /** The position of the network records that this node has, from which a new session can resume. Null if unknown. */
   position: NetworkPosition | null = null;
   readonly #handlers: SessionHandlers;
   readonly #reporter: Reporter;
@@ -62,7 +69,7 @@ export class SessionReceiver {
     const reply: SessionSender = (message) => connection.send(message);
     const unpacker = new Unpacker();
     let sequence = 0;
-    let parts: Assignments[] = []; // of a full set that is not complete yet
+    let parts: Assignments[] = []; // of an incomplete full set
     const onAssignments = (assignments: Assignments): void => {
       const isExpected = assignments.kind !== 'increment' || (sequence > 0 && parts.length === 0);
       const fits = assignments.sequence === sequence + 1 && isExpected;
@@ -98,7 +105,7 @@ export class SessionReceiver {
   }
 }
 
-/** Joins the parts of a full set. */
+/** Joins the messages into which a full set of assignments was split. */
 function joinParts(parts: readonly Assignments[]): Assignments {
   const last = must(parts.at(-1), 'a message');
   if (parts.length === 1) return last;
@@ -114,7 +121,10 @@ function joinParts(parts: readonly Assignments[]): Assignments {
   };
 }
 
-/** See Assignments.network_position. */
+/**
+ * Returns the position of this node's network records after a message. A position without a source updates only the
+ * index.
+ */
 function positionAfter(
   { networks, network_position: told }: Assignments,
   before: NetworkPosition | null,

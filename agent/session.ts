@@ -1,11 +1,13 @@
 /**
- * The agent's sessions with managers.
+ * Keeps the agent connected to a manager.
  *
- * Owns: at most one session at a time, and at most one further connection to each manager. Watches: the messages of the
- * session. Writes: hello, heartbeats, the reporter's status reports, changed facts. Never: continues after a gap in the
- * sequence; gives up a slow manager before another has taken over. While no manager answers, it keeps trying (route.ts),
- * and the tasks keep running. While the engine is unreachable there is no session: this node cannot run anything then,
- * and the managers must see it as down.
+ * Owns: at most one session at a time, and at most one further connection attempt to each manager.
+ * Watches: the messages of the session.
+ * Writes: hello, heartbeats, status reports, and changes of the node's description.
+ * Never: continues after a gap in the sequence numbers, or gives up a slow manager before another has taken over.
+ *
+ * While no manager answers, the agent keeps trying (route.ts), and the tasks keep running. While the engine is
+ * unreachable there is no session: this node cannot run anything then, and the managers must see it as down.
  */
 import { BackgroundWorker, type NextRun } from '../lib/background-worker.js';
 import type { Backoff } from '../lib/backoff.js';
@@ -50,13 +52,16 @@ export class Sessions {
   #description: NodeDescription | undefined;
   /** The connection that a manager has welcomed. */
   #session: ManagerConnection | undefined;
-  /** Those that wait for a welcome. All but one are slow. */
+  /** The connections that are waiting for a welcome. At most one of them is not slow. */
   readonly #attempts = new Set<ManagerConnection>();
-  /** The connections on which the node has said why it goes. */
+  /** The connections on which the node has sent its shutdown notice (`farewell`). */
   readonly #announced = new WeakSet<ManagerConnection>();
   #nextAttemptAt = -Infinity;
   #probe: AbortController | undefined;
-  /** Why the last attempt has failed. `isLeaderless`: a manager in this round knew no leader, which says more. */
+  /**
+   * Why the last attempt failed. `isLeaderless` means that a manager in this round knew no leader, which is the more
+   * useful reason.
+   */
   #failure = { message: '', isUnreachable: false, isLeaderless: false };
   /** A series of failures is logged once. */
   #isFailureLogged = false;
@@ -71,9 +76,10 @@ export class Sessions {
   }
 
   /**
-   * Sets the node's facts, which are sent with each hello, and at once if a session is open. Undefined while the engine
-   * is unreachable. If the node's certificate has another root, the session is renewed. Otherwise managers would end
-   * all connections of the old root when it is removed, and a thousand nodes would reconnect at once.
+   * Sets the node's description, which is sent with each hello, and at once if a session is open. Undefined while the
+   * engine is unreachable. If the node's certificate now has a different root, the session is renewed. Otherwise
+   * managers would end all connections of the old root when that root is removed, and a thousand nodes would reconnect
+   * at once.
    */
   describe(description: NodeDescription | undefined): void {
     const issuer = this.#description?.tls_info?.issuer;
@@ -116,23 +122,23 @@ export class Sessions {
     }
     if (connections.length > 0) await sleep(this.#options.clock, FAREWELL);
   }
-  /** Reports why this node goes down, and then ends the session. Ended at once, the session would lose the message. */
+  /** Reports why this node goes down, and ends the session after a short delay, so that the message is not lost. */
   #endForEngine(connection: ManagerConnection): void {
     if (!this.#announced.has(connection)) connection.send({ farewell: { why: ENGINE_AWAY, keeps_containers: true } });
     this.#options.clock.after(FAREWELL, () => connection.end(swarmError('CANCELLED', { why: ENGINE_AWAY })));
   }
 
   /**
-   * Why this node has no session; "" if it has one, or has not tried all managers yet. `hasOwn`: a manager runs on this
-   * host. Then only a missing engine counts: that manager itself reports a missing leader, and it starts to answer a
-   * moment after the agent's first attempt.
+   * Why this node has no session. "" if it has a session, or has not tried all managers yet. With a manager on this
+   * host, only an unreachable engine is reported: that manager itself reports a missing leader, and it starts to answer
+   * only a moment after the agent's first attempt.
    */
   absence(hasOwn: boolean): string {
     if (!this.#description) return ENGINE_AWAY;
     return hasOwn ? '' : this.#absence;
   }
 
-  /** Whether the reason for its absence is that it cannot reach the managers. */
+  /** Whether this node has no session because it cannot reach the managers. */
   get isCutOff(): boolean {
     return this.#isCutOff && Boolean(this.#description);
   }
@@ -141,12 +147,12 @@ export class Sessions {
   get isBehind(): boolean {
     return this.#session?.isBehind ?? false;
   }
-  /** Whether the managers have reported that they are late. */
+  /** Whether the managers have reported that they are falling behind. */
   get areManagersLate(): boolean {
     return (this.#session?.heartbeats.delay ?? 0) > 0;
   }
 
-  /** Sends a message over the present session. Returns false if there is none. */
+  /** Sends a message over the current session. Returns false if there is none. */
   send(message: AgentMessageInput): boolean {
     this.#session?.send(message);
     return this.#session !== undefined;
@@ -189,7 +195,8 @@ export class Sessions {
     const connection: ManagerConnection = new ManagerConnection(transport.open(attempt.addr), attempt, clock, {
       onConnected: () => {
         this.#stopProbing();
-        // A second hello would make the leader replace the session that this one gets.
+        // Cancel the other attempts: a second hello would make the leader replace the session that this connection
+        // gets.
         this.#closeAttempts(['dialing', 'handshaking']);
       },
       onMessage: (message) => {
@@ -237,7 +244,7 @@ export class Sessions {
     this.#stopProbing();
   }
 
-  /** Returns false if the connection was forgotten before. */
+  /** Stops tracking a connection. Returns false if it was no longer tracked. */
   #forget(connection: ManagerConnection): boolean {
     if (connection !== this.#session) return this.#attempts.delete(connection);
     this.#session = undefined;
@@ -245,16 +252,16 @@ export class Sessions {
     this.#options.handlers.onEnded();
     return true;
   }
-  /** Ends a connection that is no longer needed, which is no failure. */
+  /** Ends a connection that is no longer needed, without counting that as a failure. */
   #close(connection: ManagerConnection | undefined): void {
     if (connection && this.#forget(connection)) connection.end(swarmError('CANCELLED', { why: 'it is not needed' }));
   }
-  /** Default: in all phases. */
+  /** Closes the attempts that are in one of `phases`, or all attempts by default. */
   #closeAttempts(phases?: readonly ConnectionPhase[]): void {
     for (const attempt of [...this.#attempts]) if (phases?.includes(attempt.phase) ?? true) this.#close(attempt);
   }
 
-  /** Watches silent managers until one is connected. If one of them answers, a new round begins at once. */
+  /** Probes unreachable managers until one is connected. If one of them comes back, a new round begins at once. */
   #startProbing(): void {
     if (this.#probe) return;
     const { clock, managers, transport } = this.#options;

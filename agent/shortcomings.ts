@@ -1,6 +1,7 @@
 /**
- * Finds out what this host lacks to be a node, for `swarm node inspect` and `swarm status`. The check starts programs,
- * and hosts seldom change. So it runs after the start, each hour, and when another part of the agent notices a change.
+ * Monitors this host's "shortcomings": the requirements for a node that it does not meet, as `swarm node inspect` and
+ * `swarm status` show them. The check starts programs, and hosts seldom change. So it runs after the start, each hour,
+ * and when another part of the agent notices a change.
  */
 import { BackgroundWorker, type NextRun } from '../lib/background-worker.js';
 import { HOUR, pause, type Clock, type Millis } from '../lib/clock.js';
@@ -10,25 +11,25 @@ import type { Fault } from '../model/node/faults.js';
 import { Faults } from './faults.js';
 
 const PERIOD: Millis = HOUR;
-/** Whoever has fixed a fault waits for its alert to end. */
+/** Shorter, because an administrator who has fixed a fault is waiting for its alert to end. */
 const PERIOD_WITH_FAULTS: Millis = 60_000;
 /**
- * Longest time that the first check waits for a session. After a crash of the daemon, the node is down unless it has
- * one within seconds, and the check's programs would delay it.
+ * The longest time that the first check waits for a session. After a crash of the daemon, the node is marked down
+ * unless it has a session within seconds, and the check's programs would delay the session.
  */
 const SESSION_FIRST: Millis = 2_000;
 
 export interface Shortcoming {
   /** What is missing, and how to fix it. */
   line: string;
-  /** Undefined: no reason for an alert. */
+  /** The fault to raise an alert for. Undefined if no alert is needed. */
   fault?: Fault | undefined;
 }
 export type FindShortcomings = () => Promise<readonly Shortcoming[]>;
 
 export interface ShortcomingsOptions {
   look: FindShortcomings;
-  /** Called when `known` or `faults` have changed. Both are empty at first. */
+  /** Called when `lines` or `faults` have changed. Both are empty at first. */
   onChange: () => void;
   clock: Clock;
   log: Log;
@@ -59,7 +60,7 @@ export class Shortcomings {
     this.#worker.wake();
   }
 
-  /** Call it when a session has begun. */
+  /** Call this when a session has begun. */
   connected(): void {
     this.#connected.abort();
   }

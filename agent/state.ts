@@ -1,7 +1,7 @@
 /**
- * The agent's record of its tasks on disk, in <state dir>/agent: each task with its last status. With it, a restarted
- * agent can work without a manager. Changes are collected while a write is under way, and writes are not forced to the
- * disk: if a power failure loses a status, the agent finds it again from the engine.
+ * Persists the agent's tasks, each with its last status, in <state dir>/agent. With this state, a restarted agent can
+ * work without a manager. Changes are batched while a write is in progress, and writes are not synced to disk: if a
+ * power failure loses a status, the agent recovers it from the engine.
  */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -25,7 +25,7 @@ export class AgentState {
   readonly #nodeId: string;
   readonly #clock: Clock;
   readonly #log: Log;
-  /** Tasks to write. Undefined: remove the task. */
+  /** Tasks to write. An undefined value means that the task is to be removed. */
   #dirty = new Map<string, Task | undefined>();
   #writing: Promise<void> | undefined;
   #cancelRetry: Cancel = () => undefined;
@@ -40,9 +40,9 @@ export class AgentState {
   }
 
   /**
-   * Opens the record of this node and reads its tasks. The record is dropped if it belongs to another node (after a
-   * leave and a new join), or if it cannot be read, because it is damaged or the disk is full. Then managers send all
-   * tasks again, and the containers keep running. Throws STATE_DAMAGED if another process uses the record.
+   * Opens the state of this node and reads its tasks. The state is dropped if it belongs to another node (after a leave
+   * and a new join), or if it cannot be read because it is damaged or the disk is full. Then managers send all tasks
+   * again, and the containers keep running. Throws STATE_DAMAGED if another process uses the database.
    */
   static async open(options: {
     stateDir: string;
@@ -90,7 +90,7 @@ export class AgentState {
     while (isWritten && this.#dirty.size > 0) isWritten = await this.#tryToWrite();
     this.#writing = undefined; // synchronously after the last check, so that no change is missed
   }
-  /** Returns false if it failed. Then a retry is scheduled. */
+  /** Returns false if the write failed. A retry is then scheduled. */
   async #tryToWrite(): Promise<boolean> {
     try {
       await this.#write();
@@ -116,7 +116,7 @@ export class AgentState {
         const key = TASK_PREFIX + id;
         return task ? { type: 'put', key, value: taskCodec.encode(withoutCredentials(task)) } : { type: 'del', key };
       });
-      // A new record does not contain its node's id yet.
+      // Always write the node's id, since a new database does not contain it yet.
       await this.#writer.write([{ type: 'put', key: NODE_KEY, value: Buffer.from(this.#nodeId) }, ...tasks]);
     } catch (error) {
       this.#dirty = new Map([...batch, ...this.#dirty]);
@@ -152,8 +152,8 @@ async function explained<T>(path: string, work: () => Promise<T>): Promise<T> {
 }
 
 /**
- * Removes a registry's credentials, which must stay in memory. A manager sends them again. The empty value shows that
- * the task has some.
+ * Removes the registry credentials, which must never reach the disk. A manager sends them again. The empty value shows
+ * that the task has credentials.
  */
 function withoutCredentials(task: Task): Task {
   const { container_spec } = task.spec;

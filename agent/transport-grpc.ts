@@ -1,3 +1,4 @@
+/** The agent's transport to managers: gRPC over mutual TLS. */
 import { once } from 'node:events';
 import { createConnection } from 'node:net';
 import { connectivityState, Metadata, type ServiceError } from '@grpc/grpc-js';
@@ -12,7 +13,7 @@ import type { LiveIdentity } from '../proto/rpc/identity.js';
 import type { TcpConnection } from '../proto/rpc/tcp-connection.js';
 import type { Link, LogSink, SessionEvents, SessionStream, Transport } from './transport.js';
 
-/** gRPC over mutual TLS. `start` is called for each session. */
+/** `getDaemonStart` identifies the current run of this daemon. It is called for each session. */
 export function grpcTransport(identity: LiveIdentity, start?: () => DaemonStart): Transport {
   const open = (addr: string): Link =>
     new GrpcLink(addr, (options) => connect(Dispatcher, { addr, identity }, options), start?.());
@@ -35,9 +36,9 @@ function knock(addr: string, signal: AbortSignal): Promise<boolean> {
 type Client = InstanceType<typeof Dispatcher>;
 
 /**
- * Calls back once the client has a connection for its calls, but never if it is closed before. This replaces
+ * Calls back once the client has a connection for its calls, but never if the client is closed first. This replaces
  * `waitForReady` of grpc-js, which requests a connection at each check, even when the client is closed. Such a client
- * would reconnect for ever and never be freed.
+ * would reconnect forever and never be freed.
  */
 function whenConnected(client: Client, callback: () => void): void {
   const channel = client.getChannel();
@@ -57,7 +58,7 @@ export class GrpcLink implements Link {
   #connection: TcpConnection | undefined;
   #onAccepted: (() => void) | undefined;
 
-  /** `addr` is for messages. The link closes the client. */
+  /** `addr` is only used in messages. Closing the link also closes the client. */
   constructor(addr: string, createClient: (options: ConnectOptions) => Client, start?: DaemonStart) {
     this.#metadata = start ? startToMetadata(start) : new Metadata();
     this.#addr = addr;

@@ -1,10 +1,11 @@
+/** The interface through which an agent connects to managers. transport-grpc.ts implements it. */
 import type { AgentMessageInput } from '../proto/gen/swarm/v1/AgentMessage.js';
 import type { LogPublicationInput } from '../proto/gen/swarm/v1/LogPublication.js';
 import type { ManagerMessage } from '../proto/gen/swarm/v1/ManagerMessage.js';
 
 /** Connects to a manager's dispatcher. */
 export interface Transport {
-  /** Returns without waiting for the connection. If there is none, the session ends with the reason. */
+  /** Returns without waiting for the connection. If the connection fails, the session ends with the reason. */
   open(addr: string): Link;
   /** Returns whether the address accepts TCP connections. False when aborted. */
   knock(addr: string, signal: AbortSignal): Promise<boolean>;
@@ -20,10 +21,11 @@ export interface SessionEvents {
   onEnd(reason: Error): void;
 }
 
+/** One connection to a manager. It carries a session, and any streams of logs. */
 export interface Link {
   session(events: SessionEvents): SessionStream;
   publishLogs(): LogSink;
-  /** See TcpConnection. False before `onAccepted`. */
+  /** Whether the manager's kernel still acknowledges packets. False before `onAccepted`. */
   isHostResponsive(): Promise<boolean>;
   /** Ends all streams of this connection. */
   close(): void;
@@ -31,7 +33,7 @@ export interface Link {
 
 export interface SessionStream {
   send(message: AgentMessageInput): void;
-  /** Whether many messages wait to leave. Missing if none ever waits. */
+  /** Whether many messages are waiting to be sent. Undefined if the transport never queues messages. */
   isBehind?: () => boolean;
 }
 

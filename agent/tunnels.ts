@@ -1,4 +1,8 @@
-/** What the agent needs from its end of the managers' tunnels: the node's server and its work on volumes. */
+/**
+ * What the agent needs from its end of tunnels. A tunnel is a connection that the node opens to a manager on request,
+ * so that the manager can send it requests. The object that serves those requests also owns the node's volume
+ * components, so tasks get them from here.
+ */
 import type { TunnelRequest } from '../proto/gen/swarm/v1/TunnelRequest.js';
 import type { TaskHost } from './backups/deps.js';
 import type { TaskProjectMounts } from './project/project-mounts.js';
@@ -11,11 +15,14 @@ import type { KeptVolumes } from './volumes/kept-volumes.js';
 import type { VolumeWork } from './volumes/work.js';
 
 export interface Tunnels {
-  /** Connects to the manager that has asked for it, and serves its requests. */
+  /** Connects to the manager that has requested a tunnel, and serves its requests. */
   open(request: TunnelRequest): void;
-  /** Knows the marks of volumes, and which have only a part of their data, because a copy runs or was interrupted. */
+  /**
+   * Checks and writes the marks that identify the authoritative copy of a volume. Also knows which volumes are
+   * incomplete, because a copy is running or was interrupted.
+   */
   readonly volumeWork: Pick<VolumeWork, 'check' | 'mark' | 'removeLeft'>;
-  /** These are missing if the engine has no volumes, as in some tests. */
+  /** This field and the following are missing if the engine has no volumes, as in some tests. */
   readonly driverOptions?: TaskMounts;
   readonly projectMounts?: TaskProjectMounts;
   readonly chownClone?: ChownClone;
@@ -24,7 +31,10 @@ export interface Tunnels {
   close(): void;
 }
 
-/** `isTasks`: whether the container is one of this node's tasks. `calls`: those that the agent itself serves. */
+/**
+ * `isTaskContainer` says whether a container belongs to one of this node's tasks. `calls` are the RPC handlers that the
+ * agent itself provides.
+ */
 export type CreateTunnels = (
   isTasks: (containerId: string) => boolean,
   host: TaskHost,

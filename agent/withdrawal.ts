@@ -1,8 +1,10 @@
 /**
- * Takes this node's tasks out of service before its host or its engine stops them.
+ * Withdraws this node's tasks from service before its host or its engine stops them, so that no node sends them new
+ * connections.
  *
- * Writes: the tasks' statuses as withdrawn, then a request that the leader answers when all nodes have that in force.
- * Never: stops a task, or waits for a manager while there is no session. The whole cluster may be shutting down.
+ * Writes: the tasks' statuses as withdrawn, then a request that the leader answers once all nodes have applied the
+ * change.
+ * Never: stops a task, or waits for a manager while there is no session, since the whole cluster may be shutting down.
  */
 import { pause, type Clock, type Millis } from '../lib/clock.js';
 import { limits } from '../lib/limits.js';
@@ -12,13 +14,13 @@ import type { Welcome } from '../proto/gen/swarm/v1/Welcome.js';
 import type { Reporter } from './reporter.js';
 import type { Worker } from './worker.js';
 
-/** Time for the other nodes to follow if the leader's version confirms nothing. They usually need 0.1 s. */
+/** How long to wait for the other nodes if the leader's version cannot confirm withdrawals. They usually need 0.1 s. */
 const UNCONFIRMED: Millis = 1_000;
 
 export interface WithdrawalOptions {
   worker: Pick<Worker, 'withdraw'>;
   reporter: Pick<Reporter, 'stored'>;
-  /** Sends to the manager of the present session. */
+  /** Sends to the manager of the current session. */
   send: (message: AgentMessageInput) => void;
   clock: Clock;
   log: Log;
@@ -45,12 +47,15 @@ export class Withdrawal {
     this.#session = undefined;
   }
 
-  /** Resolves when no node sends new connections to the tasks, or when that cannot be reached. Callers share a run. */
+  /**
+   * Resolves when no node sends new connections to the tasks, or when that cannot be confirmed. Concurrent callers
+   * share one run.
+   */
   run(): Promise<void> {
     this.#running ??= this.#withdraw().finally(() => (this.#running = undefined));
     return this.#running;
   }
-  /** Resolves when no run is under way. */
+  /** Resolves when no withdrawal is running. */
   async settled(): Promise<void> {
     await this.#running;
   }

@@ -1,10 +1,12 @@
 /**
- * The tasks of this node.
+ * Manages the tasks of this node: reconciles the managers' assignments with the containers in the engine.
  *
- * Owns: the tasks that managers want here, and one runner for each (task/task.ts). Watches: assignments (`assign`) and
- * the engine (`engineUp`, `engineEvent`, `containerLeft`). Writes: the record on disk and status reports. Removes
- * containers with this node's label that belong to no task of a full assignment set. Never: removes anything before a
- * manager has sent a full set since this process started, or touches containers without the label.
+ * Owns: the tasks that are assigned to this node, and one runner for each (task/task.ts).
+ * Watches: assignments (`assign`) and the engine (`handleEngineUp`, `handleEngineEvent`, `handleNetworkDisconnect`).
+ * Writes: the agent's state on disk, and status reports. Removes stray containers, which have this node's label but
+ * belong to no task of a full assignment set.
+ * Never: removes anything before a manager has sent a full set since this process started, or touches containers
+ * without the label.
  */
 import { isOfTask } from '../engine/own-containers.js';
 import { Backoff } from '../lib/backoff.js';
@@ -45,7 +47,7 @@ export interface WorkerOptions extends RemovalHooks {
   runtime?: RuntimeMonitor;
   /** Of the engine's host. It is called only after `engineUp`. */
   countCores?: () => number;
-  /** Default: the engine. */
+  /** Pulls images. Default: `engine`. */
   puller?: ImagePuller;
   /** Secrets and configs that managers have sent. The preparer reads them. */
   store: DependencyStore;
@@ -68,7 +70,7 @@ export interface WorkerOptions extends RemovalHooks {
 interface Entry {
   task: Task;
   status: TaskStatus;
-  /** Whether a manager has sent the task since this process started. Otherwise it is from the record. */
+  /** Whether a manager has sent the task since this process started. Otherwise it was loaded from disk. */
   isConfirmed: boolean;
   /** Undefined until the engine has listed its containers. */
   runner: TaskRunner | undefined;
@@ -85,18 +87,18 @@ export class Worker {
   readonly #checkGate: Gate;
   readonly #pods = new Pods(() => this.#runners());
   readonly #entries = new Map<string, Entry>();
-  /** Runners of tasks that are no longer wanted, until their containers are removed. */
+  /** Runners of tasks that are no longer assigned, until their containers are removed. */
   readonly #leaving = new Map<string, TaskRunner>();
-  /** Containers of the last list, by task id. Undefined before the first list. */
+  /** The container ids from the engine's last listing, by task id. Undefined before the first listing. */
   #listed: Map<string, string> | undefined;
   readonly #strays = new Set<string>();
   #cancelStrays: Cancel = () => undefined;
   #hasFullSet = false;
   #halted = false;
-  /** The engine is about to stop, or has not been seen since. */
+  /** Whether the tasks are reported as withdrawn, because the engine is about to stop or has not come back since. */
   #isWithdrawn = false;
 
-  /** `tasks`: as recorded before a restart. They continue from there, with or without a manager. */
+  /** `tasks` are the tasks that were saved before a restart. They continue from there, with or without a manager. */
   constructor(options: WorkerOptions, tasks: readonly Task[]) {
     this.#options = options;
     this.#images = new Images(options.puller ?? options.engine, options.clock);
@@ -124,7 +126,10 @@ export class Worker {
     for (const taskId of assignments.remove_task_ids) this.#forget(taskId);
   }
 
-  /** Stops all tasks in order and starts none, because they run on another machine. Their containers stay. */
+  /**
+   * Stops all tasks gracefully and starts none, because this machine is a clone and the tasks run on the original.
+   * Their containers are not removed.
+   */
   standDown(): void {
     for (const entry of this.#entries.values()) {
       if (isAtLeast(entry.task.desired_state, 'shutdown')) continue;
@@ -135,8 +140,9 @@ export class Worker {
   }
 
   /**
-   * Reports the tasks that have endpoints as withdrawn, until the next `engineUp`. Returns how many were not yet. The
-   * runners and the record do not learn of it, so a container that survives serves again.
+   * Reports the tasks that have network endpoints as withdrawn, so that they get no new connections, until the next
+   * `handleEngineUp`. Returns how many tasks were newly withdrawn. Neither the runners nor the state on disk learn of
+   * this, so a container that survives serves again.
    */
   withdraw(): number {
     if (this.#isWithdrawn) return 0;
@@ -164,14 +170,14 @@ export class Worker {
     const taskId = event.labels[TASK_LABEL] ?? '';
     const runner = this.#entries.get(taskId)?.runner ?? this.#leaving.get(taskId);
     if (runner) return runner.heard(event);
-    // The engine finishes requests from before a restart of `swarmd`. Such a container appears after the list.
+    // The engine finishes requests from before a restart of `swarmd`, so a container may appear after the listing.
     if (event.kind !== 'create' || !this.#listed || this.#entries.has(taskId)) return;
     this.#listed.set(taskId, event.containerId);
     this.#removeStrays();
   }
   /**
-   * Called when a container has left a network of the engine, which a running task must not do. Undefined: it may have
-   * been any container.
+   * Called when a container has left a network of the engine, which a running task must not do. An undefined id stands
+   * for any container.
    */
   containerLeft(containerId: string | undefined): void {
     for (const { runner } of this.#entries.values()) runner?.left(containerId);
@@ -194,13 +200,16 @@ export class Worker {
   hasContainer(id: string): boolean {
     return [...this.#entries.values()].some(({ status }) => status.container_status?.container_id === id);
   }
-  /** Returns what removes the sealed values of a container from a text. One that belongs to no task has none. */
+  /**
+   * Returns a function that removes the container's sealed (secret) variable values from a text. A container that
+   * belongs to no task has no such values.
+   */
   findRedactor(containerId: string): TextRedactor {
     const known = [...this.#entries.values(), ...this.#leaving.values()];
     const found = known.find(({ status }) => status.container_status?.container_id === containerId);
     return found ? this.#options.preparer.createRedactor(found.task) : keepText;
   }
-  /** Returns the tasks whose containers run, also those that are not healthy yet. */
+  /** Returns the tasks whose containers are running, including those that are not healthy yet. */
   running(): RunningTask[] {
     return [...this.#entries.values()].flatMap(({ task, status }) => {
       const { container_id: id = '', pid = 0 } = status.container_status ?? {};
@@ -234,7 +243,8 @@ export class Worker {
     if (!entry.runner && isAfter(task.status.state, entry.status.state)) entry.status = task.status;
     state.put({ ...entry.task, status: entry.status });
     entry.runner?.update(entry.task);
-    // Report it again: the manager may have missed it, and the record does not say whether it was acknowledged.
+    // Report the status again: the manager may have missed it, and the state on disk does not say whether it was
+    // acknowledged.
     if (!isAfter(task.status.state, entry.status.state) && !sameMessage(task.status, entry.status)) {
       if (entry.runner) entry.runner.retell();
       else this.#report(entry);
@@ -247,7 +257,7 @@ export class Worker {
     this.#entries.delete(taskId);
     state.remove(taskId);
     onForgotten(taskId);
-    if (!entry.runner) return; // its container, if any, is removed with the strays of the first list
+    if (!entry.runner) return; // its container is later removed as a stray
     this.#leaving.set(taskId, entry.runner);
     void entry.runner.remove().then(() => {
       this.#leaving.delete(taskId);
@@ -316,7 +326,7 @@ export class Worker {
     } catch (error) {
       log.warn({ container: id, err: messageOf(error) }, 'cannot remove a container without a task');
       if (this.#halted) return;
-      this.#cancelStrays(); // one retry at a time for all of them
+      this.#cancelStrays(); // one retry timer for all strays
       this.#cancelStrays = this.#options.clock.after(RETRY.most, () => this.#removeStrays());
     }
   }

@@ -1,4 +1,7 @@
-/** Attaches containers that users run by hand to networks of the cluster. */
+/**
+ * Resolves network names for standalone containers (`docker run --network`, `docker network connect`). The engine has
+ * each overlay network of the cluster as a local bridge, which may have another name.
+ */
 import { sleep, type Millis } from '../lib/clock.js';
 import { hasCode, swarmError, SwarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
@@ -12,7 +15,8 @@ const LOOK_EVERY: Millis = 200;
 
 /**
  * Returns the engine's name for the network that a client names. A node creates the cluster's networks in its engine
- * with a short delay, and this waits for them. Throws NETWORK_NOT_FOUND, NOT_ATTACHABLE, NETWORK_UNUSABLE.
+ * after a short delay, so this polls until the network exists. Throws NETWORK_NOT_FOUND, NOT_ATTACHABLE,
+ * NETWORK_UNUSABLE.
  */
 export async function attachable(exchange: Exchange, ref: string): Promise<string> {
   if (OF_THE_ENGINE.test(ref)) return ref;
@@ -27,10 +31,11 @@ export async function attachable(exchange: Exchange, ref: string): Promise<strin
 }
 
 interface Found {
-  /** Undefined if the engine does not have the network yet. */
+  /** The network's name in the engine. Undefined if the engine does not have the network yet. */
   name?: string;
+  /** How long to wait for the network to appear in the engine. */
   patience: Millis;
-  /** Whether the cluster has this network. */
+  /** Whether the cluster is known to have this network. */
   isCertain: boolean;
 }
 
@@ -44,8 +49,8 @@ async function look(exchange: Exchange, ref: string, { overlays, own }: Networks
     return { ...(overlay && { name: nameOf(overlay) }), patience, isCertain: false };
   }
   if (!stored) {
-    // A bridge that is being removed still has the name. Without one, the engine refuses the
-    // unknown name in its own words.
+    // The bridge of a removed network may still exist under this name. If there is no such bridge, the engine rejects
+    // the unknown name with its own error.
     if (findNetwork(overlays, ref, (one) => one)) throw swarmError('NETWORK_NOT_FOUND', { name: ref });
     return { name: ref, patience: 0, isCertain: false };
   }
@@ -66,8 +71,8 @@ function giveUp(isCertain: boolean, name: string): string {
 }
 
 /**
- * Returns the cluster's network, or undefined if there is none. Most workers cannot tell, nor
- * can managers without a majority.
+ * Returns the cluster's network, or undefined if there is none. Returns 'nobody can say' if this host cannot read the
+ * cluster's state, as on most workers and on managers without a quorum.
  */
 export async function findStored(
   { reads, call }: Exchange,
@@ -82,5 +87,8 @@ export async function findStored(
   }
 }
 
-/** Whether this host has no manager that can answer. Then only the networks in its engine are known. */
+/**
+ * Whether the error means that this host has no manager that can answer. Only the networks in the host's engine are
+ * known then.
+ */
 export const cannotSay = (error: unknown): boolean => error instanceof SwarmError && error.httpStatus === 503;

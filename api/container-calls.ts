@@ -1,24 +1,30 @@
-/** What a request does to a container, and whether `exec=off` allows that. */
+/**
+ * Parses which container a Docker API request targets and what it does there, and whether that is allowed for a service
+ * with `exec=off` (which forbids running commands in its containers and accessing their files).
+ */
 import { showsEnvironment } from './ps-args.js';
 import type { Target } from '../engine/http/target.js';
 import { AUDITED_CALLS } from '../engine/audited-calls.js';
 
-/** Stands for the method DELETE, whose paths contain no verb. */
+/** The verb for DELETE requests, whose paths contain no verb. */
 export const REMOVE = 'remove';
 /** The only call that names its container in the query. */
 const COMMIT = 'commit';
 
 export interface ContainerCall {
-  /** The container in the client's spelling: a name, or the beginning of an id. */
+  /** The container as the client named it: a name, or an id prefix. */
   ref: string;
   verb: string;
-  /** What the call begins, in the words of events. Undefined if it is not recorded. */
+  /** The action of the call's audit event. Undefined if the call is not audited. */
   action: string | undefined;
   /** Whether the call is allowed for a container with `exec=off`. */
   isAlwaysAllowed: boolean;
 }
 
-/** Calls that neither run anything in a container nor reach its files. Unknown ones may, since engines get new ones. */
+/**
+ * Calls that neither run anything in a container nor access its files. This is an allowlist, since new engine versions
+ * add calls.
+ */
 const ALWAYS_ALLOWED: ReadonlySet<string> = new Set([
   ...['json', 'top', 'logs', 'stats', 'changes'].flatMap((verb) => [`GET ${verb}`, `HEAD ${verb}`]),
   ...['wait', 'resize', 'start', 'stop', 'restart', 'pause', 'unpause', 'update', 'rename'].map(
@@ -44,7 +50,10 @@ export function containerCallOf(method: string, { path, query }: Target): Contai
   return method === 'DELETE' ? call(CONTAINER.exec(path)?.groups?.ref, REMOVE) : undefined;
 }
 
-/** Replaces the client's name for the container by the full id, so that the engine means the one that was checked. */
+/**
+ * Replaces the client's name for the container with the full id, so that the engine acts on the container that was
+ * authorized.
+ */
 export function withId(target: Target, { ref, verb }: ContainerCall, id: string): Target {
   if (verb === COMMIT) {
     const query = new URLSearchParams(target.query);

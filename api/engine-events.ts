@@ -1,6 +1,6 @@
 /**
- * Events of this host's engine. For the bridges of overlays they show the cluster's networks. Clients that send
- * the same request share one stream of the engine.
+ * Streams the events of this host's engine. Events about the bridge that backs an overlay network are rewritten to name
+ * the cluster's network. Clients that send the same request share one stream from the engine.
  */
 import type { IncomingMessage } from 'node:http';
 import type { Cancel } from '../lib/clock.js';
@@ -14,13 +14,13 @@ import { redactedEvent } from './sealed-values.js';
 
 export interface Listener {
   event(line: Line): void;
-  /** The engine has ended the stream. */
+  /** Called when the engine has ended the stream. */
   end(): void;
 }
 
 interface Stream {
   listeners: Set<Listener>;
-  /** Resolves when the stream begins, or with the engine's refusal. */
+  /** Resolves with undefined when the stream begins, or with the engine's error reply. */
   opened: Promise<EngineReply | undefined>;
   stop: AbortController;
 }
@@ -44,8 +44,9 @@ export class EngineEvents {
   }
 
   /**
-   * `url` contains the filters but no times. Resolves when the stream has begun, or with the engine's
-   * refusal. Throws ENGINE_UNREACHABLE.
+   * Adds a listener to the stream for `url`, which has the filters but no times, in the client's API version. Resolves
+   * when the stream has begun, with a function that unsubscribes, or else with the engine's error reply. Throws
+   * ENGINE_UNREACHABLE.
    */
   async subscribe(url: string, asked: number, listener: Listener): Promise<EngineReply | Cancel> {
     const key = `${asked} ${url}`;
@@ -67,7 +68,7 @@ export class EngineEvents {
     }
   }
 
-  /** Returns all events of a past period, or the engine's refusal. Throws ENGINE_UNREACHABLE. */
+  /** Returns all events of a past period, or the engine's error reply. Throws ENGINE_UNREACHABLE. */
   async between(url: string, asked: number, signal: AbortSignal): Promise<EngineReply | Line[]> {
     const answer = await this.#engine.open('GET', url, { asked, signal });
     if (answer.statusCode !== 200) return replyOf(answer);
@@ -113,13 +114,16 @@ export class EngineEvents {
     }
   }
 
-  /** Returns undefined if clients must not see the event. */
+  /**
+   * Rewrites an event about an overlay's bridge to name the overlay. Returns undefined if clients must not see the
+   * event.
+   */
   async #translated(line: string): Promise<string | undefined> {
     const event = JSON.parse(line) as EngineEvent;
     if (event.Type !== 'network' || !event.Actor?.ID) return line;
     const overlay: Overlay | undefined = await this.#overlays.ofEngine(event.Actor.ID);
     if (!overlay) return line;
-    // The cluster reports all other changes of its networks.
+    // All other changes to overlay networks are reported by the cluster's own events.
     if (event.Action !== 'connect' && event.Action !== 'disconnect') return undefined;
     const Attributes = { ...event.Actor.Attributes, name: overlay.name, type: 'overlay' };
     return JSON.stringify({ ...event, Actor: { ID: overlay.id, Attributes } });

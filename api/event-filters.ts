@@ -1,6 +1,6 @@
 /**
- * Decides which events a client receives. The rules are those of Docker's own stream, so that
- * both sources are filtered alike.
+ * Decides which events a client receives. The rules are those of Docker's own event stream, so that cluster events and
+ * engine events are filtered alike.
  */
 import type { ListRequest } from '../proto/gen/swarm/v1/ListRequest.js';
 import { TASK_TYPE, type ApiEvent } from './events.js';
@@ -8,12 +8,12 @@ import { SWARM_TYPES } from './watched-events.js';
 
 export type EventFilters = ListRequest['filters'];
 
-/** Keys whose values match the beginning of an object's id or name, whatever the object's type is. */
+/** Filter keys whose values match a prefix of an object's id or name, whatever the object's type is. */
 const OBJECTS = ['daemon', 'container', 'plugin', 'volume', 'network', 'service', 'node', 'secret', 'config'];
 
 /**
- * An event of the cluster must match all keys. One matching value per key is enough, but all labels must
- * match. Unknown keys have no effect.
+ * A cluster event must match all filter keys. One matching value per key is enough, but all labels must match. Unknown
+ * keys have no effect.
  */
 export function fits(wanted: EventFilters, { Type, Action, Actor, scope }: ApiEvent): boolean {
   const { ID: id, Attributes: attributes } = Actor;
@@ -39,7 +39,7 @@ function hasLabel(attributes: Readonly<Record<string, string>>, wanted: string):
 const couldBe = ({ scope, type }: EventFilters, name: string, isType: (type: string) => boolean): boolean =>
   (scope?.values.includes(name) ?? true) && (type?.values.some(isType) ?? true);
 
-/** Whether events of the cluster, or of the engine, can match the filters. */
+/** Whether any event of the cluster can match the filters. */
 export const mayBeOfSwarm = (wanted: EventFilters): boolean =>
   couldBe(wanted, 'swarm', (type) => SWARM_TYPES.has(type) || type === TASK_TYPE);
 export const mayBeOfEngine = (wanted: EventFilters): boolean =>

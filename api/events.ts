@@ -1,4 +1,7 @@
-/** The events of the Docker API: a view of the timeline. However many clients listen, it is followed once. */
+/**
+ * The cluster's events in the format of Docker's `/events`. They are derived from the timeline (the cluster's event
+ * history and audit log), which is followed once, however many clients listen.
+ */
 import { millisToNanos, parseTime, rfc3339, sleep, type Cancel, type Clock, type Millis } from '../lib/clock.js';
 import { hasCode, messageOf, SwarmError, swarmError } from '../lib/errors.js';
 import type { Log } from '../lib/log.js';
@@ -18,7 +21,7 @@ export interface ApiEvent {
   timeNano: number;
 }
 
-/** An event as clients receive it. All clients share the same bytes, however many have not read them yet. */
+/** An event as clients receive it. All clients share one buffer, so slow clients cause no copies. */
 export interface Line {
   text: string;
   bytes: Buffer;
@@ -31,9 +34,13 @@ export interface ToldEvent {
   line: Line;
 }
 
+/** The type of audit events, which record what users do in the containers of tasks. */
 export const TASK_TYPE = 'task';
 
-/** Number of events that are kept in memory, for when the timeline cannot be read. Docker keeps as many. */
+/**
+ * Number of events that are kept in memory, as a fallback for when the timeline cannot be read. Docker keeps the same
+ * number.
+ */
 const RECENT_MAX = 256;
 const RETRY: Millis = 1_000;
 
@@ -42,15 +49,16 @@ export class EventFeed {
   readonly #clock: Clock;
   readonly #log: Log;
   readonly #listeners = new Set<(told: ToldEvent) => void>();
+  /** Derives events from a watch of the store, if the manager is too old to serve the timeline. */
   readonly #watched: WatchedEvents;
   readonly #recent: ToldEvent[] = [];
-  /** Where the next stream of the timeline begins. */
+  /** Where the next timeline stream begins. */
   #next: Partial<TimelineRequest> = { only_new: true };
   #isClosed = false;
-  /** Ends the present stream, and the pause after it. */
+  /** Aborts the current stream, and the retry delay after it. */
   #attempt = new AbortController();
 
-  /** Follows the cluster from the start until it is closed. */
+  /** Starts to follow the cluster's events, until `close` is called. */
   constructor({ reads, clock, log }: { reads: () => ClusterReads; clock: Clock; log: Log }) {
     this.#reads = reads;
     this.#clock = clock;
@@ -59,7 +67,9 @@ export class EventFeed {
     void this.#run();
   }
 
-  /** Sends the events between two times, in their order. If the timeline cannot be read, those in memory must do. */
+  /**
+   * Sends the events between two times, in order. Falls back to the events in memory if the timeline cannot be read.
+   */
   async between(since: Millis, until: Millis, signal: AbortSignal, sink: Sink<ToldEvent[]>): Promise<void> {
     const [first, last] = [since, until].map(millisToNanos) as [number, number];
     const recent = this.#recent.filter(({ event: { timeNano } }) => timeNano >= first && timeNano <= last);
@@ -84,7 +94,10 @@ export class EventFeed {
     }
   }
 
-  /** Returns the containers in which users recently began this action through any manager, the latest first. */
+  /**
+   * Returns the ids of the containers in which users recently started this action through any manager, the latest
+   * first.
+   */
   auditedContainers(action: string): string[] {
     const audited = this.#recent.filter(({ event }) => event.Type === TASK_TYPE && event.Action === action);
     return [...new Set(audited.map(({ event }) => event.Actor.ID).reverse())];
@@ -97,8 +110,8 @@ export class EventFeed {
   }
 
   /**
-   * Publishes that a user works in a task's container. Only clients that request events of tasks receive it,
-   * since the others do not expect any.
+   * Publishes a user's action in a task's container. Only clients that ask for task events receive it, since other
+   * clients do not expect that type.
    */
   audit(event: Omit<AuditEvent, 'time'>): void {
     const timed = { ...event, time: rfc3339(this.#clock.now()) };
@@ -106,7 +119,9 @@ export class EventFeed {
     this.#reads().containers?.announce(timed);
   }
 
-  /** Begins a new stream at once. It publishes what has happened since the last one. */
+  /**
+   * Starts a new stream at once. The new stream also publishes the events that were missed since the previous stream.
+   */
   watchAgain(): void {
     this.#attempt.abort(swarmError('CANCELLED', { why: 'the watch has ended' }));
   }
@@ -117,7 +132,10 @@ export class EventFeed {
     this.watchAgain();
   }
 
-  /** Begins again after each end: this host's manager may stop and start, and may lose contact with the others. */
+  /**
+   * Reconnects whenever the stream ends: this host's manager may stop and start, and may lose contact with the other
+   * managers.
+   */
   async #run(): Promise<void> {
     while (!this.#isClosed) {
       this.#attempt = new AbortController();
@@ -159,13 +177,13 @@ export class EventFeed {
   async #follow(cluster: ClusterReads, signal: AbortSignal): Promise<void> {
     const over = new AbortController();
     const write = ({ entries, position, no_majority }: TimelineResponse): boolean => {
-      // A manager that has just started may still have old changes to apply. They must not appear as new.
+      // A manager that has just started may still have old changes to apply, which must not be published as new events.
       if (no_majority) over.abort();
       if (over.signal.aborted) return true;
       this.#watched.forget();
       const after = position || entries.at(-1)?.key;
       if (after) this.#next = { after };
-      // Audit events are announced, which is sooner, and needs no majority.
+      // Audit events are skipped here. They arrive through `onAuditEvent`, which is faster and needs no quorum.
       for (const { event, time } of entries)
         if (event && event.type !== TASK_TYPE) this.#publish(toldOf(event, parseTime(time)));
       return true;
@@ -185,7 +203,10 @@ export class EventFeed {
   }
 }
 
-/** Returns `items`, each after those of `waiting` that are older. These are taken out of `waiting`, which is sorted. */
+/**
+ * Merges two lists that are sorted by time. Returns `items`, each preceded by the older elements of `pending`, and
+ * removes those elements from `pending`.
+ */
 export function weave<Item>(items: readonly Item[], waiting: Item[], timeOf: (item: Item) => number): Item[] {
   return items.flatMap((item) => {
     const older = waiting.findIndex((other) => timeOf(other) >= timeOf(item));
@@ -195,7 +216,7 @@ export function weave<Item>(items: readonly Item[], waiting: Item[], timeOf: (it
 
 const callOf = (signal: AbortSignal): Call => ({ caller: { kind: 'local' }, signal });
 
-/** A stored map has no order, and an event must be the same text wherever it comes from. */
+/** Attributes are stored as an unordered map, but an event must serialize to the same text whatever its source is. */
 const ATTRIBUTE_ORDER = [
   ...['name', 'user', 'task', 'node', 'command'],
   ...['image', 'replicas', 'updatestate', 'availability', 'role', 'state', 'leader', 'reachability'].flatMap((key) => [

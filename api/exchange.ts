@@ -1,4 +1,7 @@
-/** One request and its answer, as the routes see them. */
+/**
+ * The context that the Docker API's route handlers receive: one HTTP request, its response, and the server's
+ * dependencies.
+ */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Redaction } from '../engine/proxy/translated.js';
 import type { Clock } from '../lib/clock.js';
@@ -16,13 +19,14 @@ import type { Overlays } from '../engine/overlays.js';
 
 /** Everything that routes need besides the request. */
 export interface Backend {
-  /** Throws an error with the reason if this host cannot serve the cluster's API. */
+  /** Returns the cluster's API. Throws an error with the reason if this host cannot serve it. */
   cluster: () => ClusterApi;
-  /** The same for reads, which some workers serve too. */
+  /** Like `cluster`, but only for reads, which some workers serve too. */
   reads: () => ClusterReads;
   host: HostApi;
   /**
-   * The status of the node that the request is about, and its engine. It is this host, unless the client names another.
+   * The status of the node that the request is about: this host, unless the client names another node. `engine` is that
+   * node's engine.
    */
   nodeStatus: () => LocalStatusInput;
   engine: EngineProxy;
@@ -45,14 +49,16 @@ export interface Exchange extends Backend {
   /** Values of the names in the route's pattern. */
   params: Readonly<Record<string, string>>;
   query: URLSearchParams;
-  /** API version of the client, or the newest if it names none. `asked` is undefined in that case. */
+  /** The client's API version, or the newest version if the request names none. */
   api: number;
+  /** The API version in the request's path. Undefined if the path has none. */
   asked: number | undefined;
   call: Call;
+  /** Hides sealed values in the engine's response. Set for callers with limited access. */
   redact?: Redaction | undefined;
 }
 
-/** Resolves with undefined if the route has already answered. */
+/** Resolves with the response to send, or with undefined if the handler has already responded. */
 export type Route = (exchange: Exchange) => Promise<Answer | undefined>;
 
 /** Returns the parsed JSON body. Throws BODY_UNREADABLE, BODY_TOO_LARGE. */
@@ -60,7 +66,8 @@ export async function readBody({ request }: Exchange): Promise<unknown> {
   const { 'content-type': type = '', origin } = request.headers;
   const bytes = await readBytes(request);
   if (bytes.length === 0) throw unreadable('got EOF while reading request body');
-  // A web page can send other types, or none, without a preflight request. Browsers add the origin.
+  // Guards against CSRF: a web page can send other content types, or none, without a preflight request. Browsers add
+  // the Origin header.
   const isUntyped = type === '' && origin === undefined;
   if (!isUntyped && !/^application\/json(;|$)/i.test(type))
     throw unreadable(`unsupported Content-Type header (${type}): must be 'application/json'`);

@@ -1,4 +1,4 @@
-/** Refuses new containers that request a port of this host which a service publishes. */
+/** Rejects new containers that request a host port which a service already publishes. */
 import { swarmError } from '../lib/errors.js';
 import type { HostApi } from './host.js';
 

@@ -1,5 +1,7 @@
 /**
- * Keeps swarmd's sockets usable in containers that cannot have links to them (engine/docker-socket.ts).
+ * Keeps swarmd's sockets usable in containers that mount a socket file directly, because they cannot have a symlink to
+ * it (see engine/docker-socket.ts). Such a mount goes stale when swarmd restarts, so the current socket is mounted over
+ * it.
  *
  * Owns: the mounts of these sockets in running containers. Watches: the engine, for containers that start. Writes:
  * starts containers that the engine could not start at boot, since swarmd had not created the sockets' folder yet.
@@ -18,17 +20,19 @@ import { filtersText } from '../engine/http/query.js';
 
 const RETRY_MS = 2_000;
 
-/** Mounts a file over another one, as the process `pid` sees both. Rejects with the reason if it cannot. */
+/**
+ * Bind-mounts `file` over `target`, in the mount namespace of the process `pid`. Rejects with the reason if that fails.
+ */
 export type MountOver = (pid: number, file: string, over: string) => Promise<void>;
 
-/** The error of mount(8) if the engine has mounted a new folder, since the socket did not exist yet. */
+/** The error of mount(8) if the engine has mounted a new folder in place of the socket, which did not exist yet. */
 const NO_SOCKET = 'mount point is not a directory';
 
 const run = promisify(execFile);
 export const mountOver: MountOver = async (pid, file, over) => {
-  // Nothing can be mounted over a socket that no longer exists, such as that of the last swarmd.
+  // Nothing can be mounted over a deleted socket, such as the socket of the previous swarmd process.
   for (const path of deadMounts(await readFile(`/proc/${pid}/mountinfo`, 'utf8'), basename(over))) {
-    // The program is the host's, and the container cannot see its process.
+    // This runs the host's `umount`, and the container cannot see that process.
     const enter = ['--target', String(pid), '--mount', '--root=/', '--wd=/'];
     await run('nsenter', [...enter, 'umount', '--no-canonicalize', `/proc/${pid}/root${path}`]);
   }
@@ -36,8 +40,8 @@ export const mountOver: MountOver = async (pid, file, over) => {
 };
 
 /**
- * Returns the mount points with this name whose file was deleted, the uppermost first (proc(5), mountinfo). Their paths
- * contain no links.
+ * Returns the mount points with this name whose file was deleted, the uppermost first (proc(5), mountinfo). The paths
+ * contain no symlinks.
  */
 export function deadMounts(mountinfo: string, name: string): string[] {
   return mountinfo
@@ -65,14 +69,17 @@ interface ContainerState {
   HostConfig: { RestartPolicy?: { Name?: string } };
 }
 
-/** Whether the engine restarts the container by itself. It does not for tasks. */
+/** Whether the engine restarts the container by itself. It never restarts the containers of tasks. */
 const restarts = ({ HostConfig }: ContainerState): boolean =>
   !['', 'no'].includes(HostConfig.RestartPolicy?.Name ?? '');
 
 export class MountedSockets {
   readonly #options: MountedSocketsOptions;
   readonly #stop = new AbortController();
-  /** Containers that were restarted for their socket. If that did not help, it would not help again. */
+  /**
+   * Containers that were restarted to get their socket. Each is restarted only once, since a second restart would not
+   * help.
+   */
   readonly #restarted = new Set<string>();
 
   constructor(options: MountedSocketsOptions) {
@@ -107,7 +114,7 @@ export class MountedSockets {
   /** Resolves when the engine ends its stream of events. */
   async #watch(): Promise<void> {
     const { engine, clock } = this.#options;
-    // The engine answers before it subscribes to its own events. `since` makes it repeat the events in between.
+    // The engine answers before it subscribes to its own events. `since` makes it replay the events in between.
     const since = Math.floor(clock.now() / 1000);
     const filters = filtersText({ type: { values: ['container'] }, event: { values: ['start'] } });
     const { signal } = this.#stop;
@@ -125,7 +132,7 @@ export class MountedSockets {
     }
   }
 
-  /** Mounts the current sockets over those that the containers have mounted. */
+  /** Mounts the current sockets over the stale mounts, in the containers that match the filters. */
   async #renew(filters: Parameters<typeof filtersText>[0]): Promise<void> {
     for (const container of await this.#list(filters)) {
       const folders = new Set(container.Mounts.map(({ Destination }) => Destination));
@@ -153,6 +160,7 @@ export class MountedSockets {
     }
   }
 
+  /** Starts the containers that failed to start at boot because the sockets' folder did not exist yet. */
   async #startWaiting(): Promise<void> {
     const { engine, socket, log } = this.#options;
     const folder = dirname(socket);
@@ -165,7 +173,7 @@ export class MountedSockets {
     }
   }
 
-  /** Logs a refusal of the engine. */
+  /** Starts or restarts a container. An error reply of the engine is only logged. */
   async #act(container: string, action: string): Promise<void> {
     const { engine, log } = this.#options;
     const { status, bytes } = await engine.ask('POST', `/containers/${container}/${action}`);

@@ -1,4 +1,7 @@
-/** Knows who each client on the network is, and ends its connections together with its access. */
+/**
+ * Authenticates the Docker API's TLS clients by their certificates, and closes a client's connections when its access
+ * ends. A "holder" is the user who holds a grant: a name, a role and an expiry.
+ */
 import type { X509Certificate } from 'node:crypto';
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
@@ -22,7 +25,7 @@ interface Options {
 export class NetworkClients {
   readonly #options: Options;
   readonly #holders = new WeakMap<Duplex, Promise<Holder>>();
-  /** The connections whose grants are watched in the store of the present manager. */
+  /** The connections whose grants are watched in the current manager's store. */
   readonly #watched = new Set<Duplex>();
   #warnedAt: Millis = -Infinity;
 
@@ -30,7 +33,10 @@ export class NetworkClients {
     this.#options = options;
   }
 
-  /** The answer holds for the whole connection. Rejects with ACCESS_ENDED, or with why this manager cannot tell. */
+  /**
+   * The result is cached for the life of the connection. Rejects with ACCESS_ENDED, or with the reason why this manager
+   * cannot check the certificate.
+   */
   holderOf(socket: TLSSocket): Promise<Holder> {
     const holder = this.#holders.get(socket) ?? this.#identify(socket);
     this.#holders.set(socket, holder);
@@ -46,7 +52,7 @@ export class NetworkClients {
     const [certificate] = peerChain(socket);
     if (!certificate) throw swarmError('CERTIFICATE_MISSING', { method: 'this API' });
     const name = nameIn(certificate);
-    // The root itself has signed only the certificates of versions without roles.
+    // Only certificates from versions without roles were signed by the root CA itself. They count as `admin`.
     if (socket.authorized) return { id: '', name, role: 'admin', stacks: [], shared: [] };
     const end = parseTime(certificate.validTo);
     if (end <= this.#options.clock.now()) throw this.#expired(name, end);
@@ -63,7 +69,10 @@ export class NetworkClients {
     return holder;
   }
 
-  /** The client may be a pipeline that has worked for a year, and may try again every second. */
+  /**
+   * Returns the error for an expired certificate. The warning is rate-limited, since the client may be a forgotten
+   * pipeline that retries every second.
+   */
   #expired(name: string, end: Millis): Error {
     const { clock, log } = this.#options;
     const error = swarmError('ACCESS_ENDED', { name, why: `expired at ${rfc3339(end)}` });

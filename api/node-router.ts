@@ -1,9 +1,9 @@
 /**
- * Takes each request to the node that answers it, in four steps: find, authorize, audit, pass on. The first three are
- * in routing/.
+ * Routes each Docker API request to the node that answers it, in four steps: find the node, authorize, audit, forward.
+ * The first three are in routing/. A "holder" is a user with a grant; a limited holder has a role below `admin`.
  *
- * Owns: the tunnels to other nodes, and the node of each exec instance that was created through this host.
- * Never: passes on a request before it is authorized and audited.
+ * Owns: the tunnels to other nodes, and the node of each exec instance that was created through this host. Never:
+ * forwards a request before it is authorized and audited.
  */
 import type { ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
@@ -36,17 +36,26 @@ interface Options extends EnginesOptions {
   log: Log;
 }
 
-/** Answers with this host's routes and engine. `node`: what the routes get instead, to describe another node. */
+/**
+ * Handles a request with this host's routes and engine. If `node` is given, the routes use its status and engine, to
+ * describe another node.
+ */
 export type LocalAnswer = (
   target: Target,
   node?: Pick<Backend, 'engine' | 'nodeStatus'>,
   redact?: Redaction,
 ) => Promise<void>;
 
-/** The only requests of a holder below `admin` whose connections may leave HTTP, after which nothing is checked. */
+/**
+ * The only requests that a role below `admin` may upgrade from HTTP to another protocol. Nothing is checked after an
+ * upgrade.
+ */
 const LIMITED_UPGRADES = /^\/(exec\/[^/]+\/start|containers\/[^/]+\/(attach|port\/\d+))$/;
 
-/** `answer` and `upgrade` throw the refusals of roles, CONTAINER_CLOSED, VOLUME_CLOSED, ENGINE_UNREACHABLE, and NOT_FOUND for a node. */
+/**
+ * `handleRequest` and `handleUpgrade` throw the errors of role checks, CONTAINER_CLOSED, VOLUME_CLOSED,
+ * ENGINE_UNREACHABLE, and NOT_FOUND for a node.
+ */
 export class NodeRouter {
   readonly #cluster: Options['cluster'];
   readonly #engines: Engines;
@@ -88,7 +97,7 @@ export class NodeRouter {
       : engine.forward(request, response, url);
   }
 
-  /** Passes on a connection that its client wants to use for another protocol than HTTP. */
+  /** Forwards a connection that its client wants to upgrade from HTTP to another protocol. */
   async upgrade(asked: Asked, client: Duplex, head: Buffer): Promise<void> {
     const holder = limitedHolder(asked.call.caller);
     if (holder && !LIMITED_UPGRADES.test(asked.target.path))
@@ -113,14 +122,17 @@ export class NodeRouter {
       await confine(destination, { holder, row, cluster: this.#cluster, engine, call });
     }
     if (!subject) return destination;
-    // A worker does not know which containers are closed. It only finds exec instances of its own engine.
+    // A worker does not know which containers have `exec=off`. It only finds exec instances of its own engine.
     if (subject.kind === 'exec' && !this.#engines.containers) return destination;
     const { containers } = this.#cluster();
     await authorize(subject, { containers, engine: this.#engines.of(tunnel).client, call });
     return destination;
   }
 
-  /** Reads the request and the answer on their way: the audit event needs the command, and later requests the id. */
+  /**
+   * Buffers the request and the response: the audit event needs the command, and later requests need the exec
+   * instance's id.
+   */
   async #createExec(
     asked: Asked,
     response: ServerResponse,
@@ -149,14 +161,17 @@ export class NodeRouter {
     return passLoad(load, { path: await this.#urlFor(destination), isForAgent: tunnel !== undefined });
   }
 
-  /** A node gets the version that the client names, and chooses one for its own engine. */
+  /** A remote node gets the API version that the client requested, and negotiates a version with its own engine. */
   async #urlFor({ target: { url, asked }, tunnel }: Destination): Promise<string> {
     if (!tunnel) return this.#engines.own.pathOf(url, asked);
     return asked === undefined ? url : `/v${versionText(asked)}${url}`;
   }
 }
 
-/** Returns the status of an active manager, whatever the node's role: the client can use the swarm's API through it. */
+/**
+ * Reports the node as an active manager, whatever its role is, since the client can use the swarm's API through this
+ * connection.
+ */
 function statusOf({ id, status }: Node): LocalStatusInput {
   const advertise_addr = status?.addr ? formatAddr({ host: status.addr, port: 0 }) : '';
   return { state: 'active', node_id: id, advertise_addr, manager: {} };

@@ -1,6 +1,6 @@
 /**
- * The requests that the read-only socket allows. It is for proxies and monitors, which run in containers that others
- * can reach. Only harmless paths and parameters are listed, since engines may get new ones.
+ * The allowlist of the read-only socket. That socket is for proxies and monitors, which run in containers that others
+ * can reach. Only known harmless paths and parameters are allowed, since new engine versions add more.
  */
 import type { IncomingMessage } from 'node:http';
 import { swarmError } from '../lib/errors.js';
@@ -38,8 +38,8 @@ const READS: readonly (readonly [path: RegExp, parameters: readonly string[]])[]
 ];
 
 /**
- * Returns the target of an allowed read, with a query that is written again from the listed parameters. Others are
- * dropped and not refused: engines ignore unknown ones, so clients send some. Throws READ_ONLY.
+ * Returns the target of an allowed read, with a query that is rebuilt from the allowed parameters. Other parameters are
+ * dropped rather than rejected: engines ignore unknown parameters, so some clients send them. Throws READ_ONLY.
  */
 export async function checkedRead(request: IncomingMessage, target: Target): Promise<Target> {
   const { method = '' } = request;
@@ -54,7 +54,7 @@ export async function checkedRead(request: IncomingMessage, target: Target): Pro
   return { ...target, query, url: query.size > 0 ? `${path}?${query.toString()}` : path };
 }
 
-/** A chunked body may be empty, which only its first chunk shows. */
+/** A chunked body may be empty, so this waits for its first chunk. */
 function hasBody(request: IncomingMessage): Promise<boolean> | boolean {
   const { 'content-length': length = '0', 'transfer-encoding': encoding } = request.headers;
   if (Number(length) > 0) return true;

@@ -1,4 +1,7 @@
-/** Applies model/access/table.ts to the requests of holders below `admin`. */
+/**
+ * Role checks for Docker API requests: applies model/access/table.ts to users ("holders" of a grant) whose role is
+ * below `admin`.
+ */
 import type { Target } from '../engine/http/target.js';
 import { swarmError, type SwarmError } from '../lib/errors.js';
 import { checkRole, limitedHolder } from '../model/access/roles.js';
@@ -14,7 +17,7 @@ const ROWS = (Object.keys(DOCKER_REQUESTS) as DockerRequest[]).map((row) => ({
   pattern: new RegExp(`^${row.replace(/\{(\w+)\}/g, (_, part: string) => PARTS[part] ?? '[^/]+')}$`),
 }));
 
-/** Returns the row of a request that the holder's role allows. Throws ACCESS_REFUSED. */
+/** Returns the request's key in the table of roles, if the holder's role allows the request. Throws ACCESS_REFUSED. */
 export function checkedRow(holder: Holder, method: string, { path, query }: Target): DockerRequest {
   const asked = `${method} ${path}`;
   const row = ROWS.find(({ pattern }) => pattern.test(asked))?.row;
@@ -23,7 +26,7 @@ export function checkedRow(holder: Holder, method: string, { path, query }: Targ
   return row;
 }
 
-/** For the part of a route that reaches the engine. Throws ACCESS_REFUSED. */
+/** Guards the part of a route that reaches the engine. Throws ACCESS_REFUSED. */
 export function checkAdmin({ caller }: Call, what: string): void {
   const holder = limitedHolder(caller);
   if (holder) throw onlyForAdmin(holder, what);

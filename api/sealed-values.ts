@@ -1,6 +1,7 @@
 /**
- * An engine has the stored variables of its containers in plain text. This keeps them from the read-only socket and
- * from roles below `admin`. It hides whole fields by the containers' labels, since this host may not have the values.
+ * Redacts sealed variables (stored values that only tasks may see) from engine responses, for the read-only socket and
+ * for roles below `admin`. An engine has these values in plain text. Whole fields are hidden, based on the containers'
+ * labels, since this host may not know the values.
  */
 import type { ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
@@ -64,9 +65,15 @@ function redactContainer(body: unknown): boolean {
   return true;
 }
 
-/** Returns the edit for the answer to a read. Undefined: that answer cannot have a stored value. */
+/**
+ * Returns the function that redacts the response to a read of `path`. Returns undefined if that response cannot contain
+ * a sealed value.
+ */
 export function redactionOf(path: string, engine: EngineClient, call: Call): Redaction | undefined {
-  /** A program may pass a value from its environment or its files to another one, as an argument. */
+  /**
+   * Returns how much of a container's command lines to hide. A program may pass a value from its environment or its
+   * files to another program as an argument.
+   */
   const findSealedPart = async (id: string): Promise<'nothing' | 'arguments' | 'all'> => {
     const found = await engine.find<Inspected>(`/containers/${encodeURIComponent(id)}/json`, { signal: call.signal });
     const labels = found?.Config?.Labels;
@@ -93,11 +100,11 @@ export function redactionOf(path: string, engine: EngineClient, call: Call): Red
   };
 }
 
-/** The events of a health check quote its command. */
+/** Hides the command in exec events, since the events of a health check quote its command. */
 export const redactedEvent = (line: string): string =>
   line.includes(SEALED_COMMAND_LABEL) ? line.replace(/"(exec_\w+): (?:[^"\\]|\\.)*"/g, `"$1: ${HIDDEN}"`) : line;
 
-/** Passes on the events of another node. This host's own go through engine-events.ts. */
+/** Forwards the events of another node, redacted. This host's events go through engine-events.ts. */
 export async function relayRedactedEvents(
   engine: EngineClient,
   { url, response, call }: { url: string; response: ServerResponse; call: Call },
@@ -109,6 +116,7 @@ export async function relayRedactedEvents(
   const redactLines = async function* (bytes: AsyncIterable<Buffer>): AsyncGenerator<string> {
     for await (const line of linesOf(bytes)) yield `${redactedEvent(line)}\n`;
   };
-  // The headers are sent, so only a broken connection can tell the client that the node's stream has broken off.
+  // The headers are already sent, so closing the connection is the only way to report that the node's stream has
+  // failed.
   await pipeline(answer, redactLines, response).catch(() => response.destroy());
 }

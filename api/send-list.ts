@@ -1,4 +1,4 @@
-/** Sends a list as a JSON array, no faster than the client reads it. */
+/** Streams a list as a JSON array, with backpressure. */
 import { once } from 'node:events';
 import { writeSlices, type Listing } from '../lib/listing.js';
 import type { Exchange } from './exchange.js';
@@ -6,8 +6,9 @@ import type { Exchange } from './exchange.js';
 const JSON_TYPE = { 'Content-Type': 'application/json' };
 
 /**
- * A short list is sent at once, with its length. A long one is sent in chunks. If it fails after the first of them, the
- * server closes the connection, so that no client takes a part for the whole. Throws CANCELLED if the client has gone.
+ * A short list is sent at once, with a Content-Length. A long list is sent in chunks. After an error past the first
+ * chunk, the server closes the connection, so that no client mistakes a partial list for a complete one. Throws
+ * CANCELLED if the client has disconnected.
  */
 export async function sendList<Item>(
   { response, call }: Pick<Exchange, 'response' | 'call'>,
@@ -27,7 +28,7 @@ export async function sendList<Item>(
   const rest = await writeSlices(items, encode, (slice) => {
     call.signal.throwIfAborted();
     if (!response.headersSent) response.writeHead(200, JSON_TYPE);
-    // A socket would keep a string together with its own copy of the bytes.
+    // Writes a Buffer to save memory: a socket would retain a string as well as its own copy of the bytes.
     return response.write(Buffer.from(slice.join(''))) ? Promise.resolve() : drained();
   });
   const text = count === 0 ? '[]\n' : `${rest.join('')}]\n`;

@@ -1,8 +1,8 @@
 /**
- * The Docker Engine API for a whole cluster. Answers requests about the swarm, and passes
- * all others to this host's engine.
+ * The Docker Engine API for a whole cluster. Handles requests about the swarm, and forwards all others to this host's
+ * engine.
  *
- * Owns: its sockets. Never: keeps state of the cluster, or answers web pages of other sites.
+ * Owns: its sockets. Never: keeps state of the cluster, or serves cross-site requests from browsers.
  */
 import { createServer } from 'node:http';
 import type { IncomingMessage, RequestListener, Server, ServerOptions, ServerResponse } from 'node:http';
@@ -43,9 +43,9 @@ import { onUpgrade } from '../engine/http/upgrades.js';
 import { NEWEST, versionText, wantsPlainErrors } from '../engine/versions.js';
 
 export interface DockerApiOptions {
-  /** Throws an error with the reason if this host cannot serve the cluster's API. */
+  /** Returns the cluster's API. Throws an error with the reason if this host cannot serve it. */
   cluster: () => ClusterApi;
-  /** The same for reads, which some workers serve too. */
+  /** Like `cluster`, but only for reads, which some workers serve too. */
   reads: () => ClusterReads;
   host: HostApi;
   /** Serves the control API on a client's connection, as the control socket would. */
@@ -82,7 +82,7 @@ const READ_ONLY: Access = {
   callerOf: () => ({ kind: 'local', isReader: true }),
 };
 
-/** A request for this path makes its connection one of the control API. */
+/** A request for this path upgrades its connection to the control API (gRPC). */
 const CONTROL = '/swarm/control';
 const SWITCHED = 'HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n';
 
@@ -135,7 +135,10 @@ export class DockerApi {
     return server;
   }
 
-  /** Its clients are not trusted. A connection keeps its place only while a request on it is answered. */
+  /**
+   * Clients of this server are not trusted. A connection counts as admitted only while one of its requests is being
+   * handled.
+   */
   #readOnlyServer(): Server {
     const server = createServer(optionsFor(READ_ONLY));
     const limit = connectionsMax('readOnlyRequests');
@@ -166,7 +169,7 @@ export class DockerApi {
   managerChanged(): void {
     this.#tlsListener?.changed();
   }
-  /** Must be called when `reads` has another source, so that no events are missed. */
+  /** Must be called when `reads` returns a different source, so that no events are missed. */
   readsChanged(): void {
     this.#backend.events.watchAgain();
   }
@@ -182,7 +185,7 @@ export class DockerApi {
     this.#router.close();
   }
 
-  /** Adds the handlers that all servers share. `admit` throws if there is no room for a request. */
+  /** Adds the handlers that all servers share. `admit` throws if too many requests are open. */
   #equip(server: Server | TlsServer, access: Access, admit?: RequestListener): void {
     const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
       response.on('error', () => undefined); // the client has disconnected
@@ -200,7 +203,7 @@ export class DockerApi {
       'request',
       inOrder((request, response) => void answer(request, response)),
     );
-    // The read-only socket takes a request for an upgrade only to refuse it.
+    // The read-only socket accepts an upgrade request only to reject it.
     if (access.readOnly)
       onUpgrade(server, offersProtocol, (request, socket) => void answer(request, responseOn(socket, request)));
     else onUpgrade(server, isHijack, (request, socket, head) => void this.#upgrade(request, socket, head, access));
@@ -281,22 +284,25 @@ export class DockerApi {
   }
 }
 
-/** The return type is written out, since the types are those of the oldest Node.js, which lacks the last option. */
+/**
+ * The return type is explicit, since we compile against the types of the oldest supported Node.js, which lack
+ * `shouldUpgradeCallback`.
+ */
 const optionsFor = (
   access: Access,
 ): ServerOptions & { shouldUpgradeCallback: (request: IncomingMessage) => boolean } => ({
-  // Streams may be silent for days.
+  // Streams may be idle for days.
   requestTimeout: 0,
   keepAliveTimeout: 0,
   maxHeaderSize: access.headerBytes,
   ...limitPipelining(access.pipelined),
-  // Some clients offer another protocol with every request, but our own answers use HTTP/1.1.
+  // Some clients offer another protocol with every request, but our own responses use HTTP/1.1.
   shouldUpgradeCallback: (request) => !access.readOnly && isHijack(request),
 });
 
 /**
  * Whether the client really wants to switch protocols. curl offers HTTP/2 with any request, but only BuildKit uses it
- * here. Requests that we answer ourselves are never upgraded.
+ * here. Requests that we handle ourselves are never upgraded.
  */
 function isHijack({ method = '', url = '/', headers }: IncomingMessage): boolean {
   const path = /^(?:\/v[\d.]+)?(\/[^?]*)/.exec(url)?.[1] ?? '/';
@@ -305,21 +311,21 @@ function isHijack({ method = '', url = '/', headers }: IncomingMessage): boolean
 }
 
 /**
- * Refuses requests that web pages of other sites make in a browser, which adds its user's certificate. Pages of the
- * same origin are allowed, since panels pass on the requests of their own pages unchanged. Over plain HTTP, browsers
- * only send an origin, which proves nothing here. Throws WEB_PAGE_REFUSED.
+ * Guards against CSRF: rejects requests from web pages of other sites, to which the browser adds its user's
+ * certificate. Same-origin requests are allowed, since admin panels forward the requests of their own pages unchanged.
+ * Over plain HTTP, browsers only send an Origin header, which proves nothing here. Throws WEB_PAGE_REFUSED.
  */
 function refuseOtherSites({ headers }: IncomingMessage): void {
   const { origin, 'sec-fetch-site': site = 'none', upgrade = '' } = headers;
-  // For WebSockets, browsers only send the origin, and no panel passes one on.
+  // For WebSockets, browsers only send the Origin header, and no admin panel forwards that.
   const isWebSocket = origin !== undefined && /^websocket$/i.test(upgrade);
   if (site === 'cross-site' || site === 'same-site' || isWebSocket)
     throw swarmError('WEB_PAGE_REFUSED', { origin: (origin ?? site).slice(0, 200) });
 }
 
 /**
- * Returns the call of a client of this API. Its signal is created when it is first needed: most calls never need it,
- * and it would take a fifth of the time of a short answer.
+ * Creates the call context for a client's request. The abort signal is created lazily: most calls never need it, and
+ * creating it would take a fifth of the time of a short request.
  */
 function callOf(client: ServerResponse | Duplex, caller: Caller): Call {
   let signal: AbortSignal | undefined;

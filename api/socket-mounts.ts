@@ -1,5 +1,6 @@
 /**
- * Gives the swarm's API to containers that are created through it and mount Docker's socket (engine/docker-socket.ts).
+ * Rewrites the mounts of a new container that mounts Docker's socket, so that it gets the swarm's API at that path. The
+ * container mounts swarmd's socket folder instead, with a symlink at the expected path (see engine/docker-socket.ts).
  */
 import { isDockersSocket, linkArchive, planSockets, type Mounted, type SocketLink } from '../engine/docker-socket.js';
 import type { EngineClient, EngineReply } from '../engine/client.js';
@@ -25,8 +26,8 @@ const bindOf = (text: string): Mounted => {
 };
 
 /**
- * Gives the container access to the API at the sockets that it mounts. Returns the links that it needs for that, or
- * undefined if nothing had to change.
+ * Changes `hostConfig` so that the container reaches the API at the sockets that it mounts. Returns the symlinks that
+ * the container needs for that, or undefined if nothing had to change.
  */
 export function mountApi(host: Mounting, socket: string): SocketLink[] | undefined {
   const { Binds, Mounts, Tmpfs, ReadonlyRootfs: isReadOnly = false } = host;
@@ -42,21 +43,21 @@ export function mountApi(host: Mounting, socket: string): SocketLink[] | undefin
   const { links, folders } = planSockets({ isReadOnly, mounts }, socket);
   if (folders.length === 0) return undefined;
   const isKept = (target: string): boolean => !links.some(({ path }) => path === target);
-  // After a reboot, the engine may start the container before swarmd has created its folder. In this form of a mount,
-  // the engine creates it.
+  // After a reboot, the engine may start the container before swarmd has created its folder. With `Binds`, unlike
+  // `Mounts`, the engine creates the missing folder.
   const binds = folders.map(({ source, target }) => `${source}:${target}:ro`);
   host.Binds = [...(Binds ?? []).filter((text) => isKept(bindOf(text).target)), ...binds];
   if (Mounts) host.Mounts = Mounts.filter(({ Target = '' }) => isKept(Target));
   return links;
 }
 
-/** Whether the engine uses the socket where clients expect Docker. If not, that path may belong to another program. */
+/** Whether the engine listens at Docker's default socket path. If not, that path may belong to another program. */
 export const isAtDockers = ({ addr }: Pick<EngineClient, 'addr'>): boolean =>
   isDockersSocket(addr.replace('unix://', ''));
 
 /**
- * Writes the links into a new container. Returns the answer for the client. If the engine refuses the links, removes
- * the container and returns the refusal.
+ * Writes the symlinks into a new container, and returns the response for the client. If the engine rejects them,
+ * removes the container and returns the engine's error.
  */
 export async function linkSocket(
   engine: Pick<EngineClient, 'ask'>,

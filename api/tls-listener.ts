@@ -1,6 +1,6 @@
 /**
- * Serves the Docker API over the network, only to clients with a certificate of this swarm's API. Managers serve it,
- * since they can sign their own certificate for their current names and addresses.
+ * Serves the Docker API over the network, only to clients with a certificate of this swarm's API. Only managers serve
+ * it, since they can sign their own certificate for their current names and addresses.
  */
 import { once } from 'node:events';
 import { createServer, type Server, type ServerOptions } from 'node:https';
@@ -21,18 +21,18 @@ import type { ClusterApi } from '../model/cluster-api.js';
 import { NetworkClients } from './network-clients.js';
 
 const DAYS = 30;
-/** How long a revoked certificate may still work. */
+/** This is also how long a revoked certificate may still work. */
 const LOOK_EVERY: Millis = 15_000;
 const RETRY: Millis = 1_000;
 /**
- * After this time without data, the kernel checks whether the client is still there. A laptop that was closed does not
- * end its connection, and leaves a shell in a container.
+ * Idle time before TCP keepalive probes begin. A laptop that was closed does not end its connection, and would leave a
+ * shell in a container.
  */
 const SILENCE: Millis = 120_000;
-/** Errors of a host that has no manager, and will get none by itself. */
+/** The errors of a host that has no manager, and will not get one without a user's action. */
 const NO_MANAGER = ['NOT_A_MANAGER', 'NO_MANAGER', 'NODE_REMOVED'] as const;
 const RENEW_EVERY: Millis = DAY;
-/** The answer of Go's servers. The docker command shows it instead of "EOF". */
+/** The same response as Go's servers give. The docker command shows it instead of "EOF". */
 const NOT_TLS =
   'HTTP/1.0 400 Bad Request\r\nContent-Type: text/plain; charset=utf-8\r\n\r\n' +
   'Client sent an HTTP request to an HTTPS server. It needs the files that "swarm access add" makes.\n';
@@ -64,19 +64,19 @@ export class TlsListener {
   readonly #clients: NetworkClients;
   #presented: Presented | undefined;
   #cancel: Cancel = () => undefined;
-  /** When this host was first found without a manager. Undefined if it has one, or will have it again. */
+  /** When this host was first found without a manager. Undefined if the host has a manager, or will have one again. */
   #aloneSince: Millis | undefined;
   #complaint = '';
   #isLooking = false;
   #isClosed = false;
 
-  /** `equip` adds the handlers that answer the server's requests. Each must begin with `holderOf`. */
+  /** `addHandlers` adds the server's request handlers. Each handler must first call `authenticate`. */
   constructor(options: TlsListenerOptions, equip: (server: Server) => void) {
     this.#options = options;
     this.#clients = new NetworkClients(options);
     const server = createServer({
       requestCert: true,
-      rejectUnauthorized: false, // the grants decide: network-clients.ts
+      rejectUnauthorized: false, // TlsAuthenticator checks the certificate
       ALPNProtocols: ['http/1.1'], // attach and exec take over their connection, which HTTP/2 does not allow
       minVersion: 'TLSv1.2',
       ...options.server,
@@ -101,10 +101,10 @@ export class TlsListener {
     return this.#clients.holderOf(socket);
   }
 
-  /** A client whose certificate is not valid stays pending, and its first request gets the reason. */
+  /** A client whose certificate is invalid stays pending, so that its first request can be answered with the reason. */
   #accept(socket: TLSSocket): void {
     if (peerChain(socket).length === 0) return void socket.destroy();
-    // As with local sockets: a client that has ended a program's input still waits for its output.
+    // As with local sockets, a client that has closed a program's stdin still waits for the program's output.
     socket.allowHalfOpen = true;
     this.holderOf(socket).then(
       () => this.#connections.admit(socket) || socket.destroy(),
@@ -112,7 +112,10 @@ export class TlsListener {
     );
   }
 
-  /** Serves as soon as this host is a manager and the address is free. If that fails, the node runs without it. */
+  /**
+   * Starts to serve as soon as this host is a manager and the address is free. If listening fails, the node runs
+   * without this listener.
+   */
   start(): void {
     this.#schedule(0);
   }
@@ -130,7 +133,7 @@ export class TlsListener {
     if (this.#server.listening) await new Promise((resolve) => this.#server.close(resolve));
   }
 
-  /** Short until the server listens, since a new manager may not have a leader yet. */
+  /** The delay is short until the server listens, since a new manager may not have a leader yet. */
   get #pause(): Millis {
     return this.#server.listening ? LOOK_EVERY : RETRY;
   }
@@ -158,8 +161,8 @@ export class TlsListener {
   }
 
   /**
-   * Follows the cluster's root certificate for this API. When it changes, closes all connections, since their clients
-   * have certificates of the old one.
+   * Renews the server's certificate when needed, and starts to listen. If the API's root CA has changed, closes all
+   * connections, since their clients have certificates of the old root.
    */
   async #look(): Promise<void> {
     const { cluster, clock, log, at } = this.#options;
@@ -191,8 +194,8 @@ export class TlsListener {
   }
 
   /**
-   * Stops serving when this host is no longer a manager, since it does not learn then which certificates are revoked.
-   * Waits first: a manager may restart.
+   * Stops serving when this host is no longer a manager, since it then does not learn which certificates are revoked.
+   * There is a grace period, since a manager may only be restarting.
    */
   #stopWithoutManager(error: unknown): void {
     const { clock, log } = this.#options;
@@ -206,13 +209,13 @@ export class TlsListener {
     this.#connections.destroyAll();
   }
 
-  /** Returns at most as many names as a certificate may have. A host with many networks has more. */
+  /** Returns the names for the certificate, truncated to the limit, which a host with many networks exceeds. */
   #names(): string[] {
     const all = new Set([hostname(), 'localhost', '127.0.0.1', ...this.#options.names()]);
     return [...all].slice(0, limits.api_hosts_max);
   }
 
-  /** Gets a new certificate for these names. Returns the root certificate for those of clients. */
+  /** Gets and installs a new server certificate for these names. Returns the root certificate that verifies clients. */
   async #present(hosts: string[]): Promise<string> {
     const { cluster } = this.#options;
     const keys = await generateKeys();

@@ -23,7 +23,7 @@ export async function listenUnix(server: Server, path: string): Promise<void> {
   await shareWithGroup(path);
 }
 
-/** Gives the socket to the group of Docker's own, if the host has it. */
+/** Gives the socket to the `docker` group, if the host has that group. */
 export async function shareWithGroup(path: string): Promise<void> {
   const group = groupId(await readFile('/etc/group', 'utf8'));
   if (group !== undefined && process.getuid?.() === 0) await chown(path, 0, group);

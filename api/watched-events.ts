@@ -1,4 +1,7 @@
-/** Makes events of a watch, for a worker whose manager is too old to have a timeline. */
+/**
+ * Derives Docker events from a watch of the store. This is the fallback for a worker whose manager is too old to serve
+ * the timeline (the cluster's event history).
+ */
 import { parseTime, type Clock, type Millis } from '../lib/clock.js';
 import type { Call, ClusterReads } from '../model/cluster-api.js';
 import {
@@ -12,6 +15,7 @@ import {
 import type { WatchEventInput } from '../proto/gen/swarm/v1/WatchEvent.js';
 import type { Config, Network, Node, Secret, Service } from '../proto/types.js';
 
+/** The types of objects for which the cluster, not the engine, emits events. */
 export const SWARM_TYPES: ReadonlySet<string> = new Set(['service', 'node', 'secret', 'config', 'network']);
 
 interface Known extends Face {
@@ -23,7 +27,7 @@ interface Known extends Face {
 export class WatchedEvents {
   readonly #clock: Clock;
   readonly #publish: (event: DockerEvent, at: Millis) => void;
-  /** The cluster's objects at the last watch. */
+  /** The cluster's objects as the last watch saw them. */
   #known: Map<string, Known> | undefined;
 
   constructor(clock: Clock, publish: (event: DockerEvent, at: Millis) => void) {
@@ -31,7 +35,7 @@ export class WatchedEvents {
     this.#publish = publish;
   }
 
-  /** Publishes what has changed since the last watch, and then each change. Ends with the watch. */
+  /** Publishes what has changed since the last watch, and then each further change. Resolves when the watch ends. */
   watch(cluster: ClusterReads, call: Call): Promise<void> {
     const request = { service_ids: [], nodes: false, kinds: [...SWARM_TYPES] };
     const before = this.#known;
@@ -50,7 +54,7 @@ export class WatchedEvents {
     return cluster.watch(request, call, { write, onDrain: () => undefined });
   }
 
-  /** The next watch has nothing to catch up with. */
+  /** Drops the snapshots, so that the next watch publishes no catch-up events. */
   forget(): void {
     this.#known = undefined;
   }

@@ -1,4 +1,7 @@
-/** The environment of commands: input and output, and clients of the daemon that connect at first use. */
+/**
+ * What every command runs with: `Io` abstracts the process (streams, files, clock), and `App` adds the clients of the
+ * daemon, which connect on first use.
+ */
 import type { Command } from 'commander';
 import { must } from '../lib/assert.js';
 import type { Cancel, Clock, Millis } from '../lib/clock.js';
@@ -18,63 +21,75 @@ import type { Size, Terminal } from './terminal.js';
 
 export interface Io {
   out(data: string | Uint8Array): void;
-  /** Resolves when the reader of `out` has caught up. Commands that print a stream of unknown length await it. */
+  /**
+   * Resolves when the buffer of stdout has drained. Commands that print a stream of unknown length await this, for
+   * backpressure.
+   */
   drained(): Promise<void>;
   err(data: string | Uint8Array): void;
   /** Size of the terminal in characters. Only set if stderr is a terminal. */
   terminalSize?: () => Size;
-  /** Whether both streams are a terminal. Scripts read a pipe or a file, whose text must not change. */
+  /**
+   * Whether both stdout and stderr are a terminal. Otherwise a script may read the output, whose text must not change.
+   */
   isOnTerminal?: boolean;
-  /** Whether `out` is a terminal, and its user has not turned colours off. */
+  /** Whether stdout is a terminal, and the user has not turned colours off. */
   hasColours?: boolean;
   env: Readonly<Record<string, string | undefined>>;
   cwd: string;
   clock: Clock;
   random: Random;
-  /** How long to wait for the daemon. Default: `PATIENCE` in connect.ts. */
+  /** Overrides the default timeouts of calls to the daemon (see connect.ts). */
   patience?: Partial<Patience>;
   /** Returns a file's text, decoded by text.ts. Throws FILE_UNREADABLE, also if the file is not text or is too long. */
   readFile(path: string): string;
-  /** Returns at most `most` bytes from the beginning of a file. Throws FILE_UNREADABLE. */
+  /** Returns at most `maxBytes` bytes from the beginning of a file. Throws FILE_UNREADABLE. */
   readBytes(path: string, most: number): Uint8Array;
-  /** Reads nothing, because a pipe can be read only once. Throws FILE_UNREADABLE if the path does not exist. */
+  /**
+   * Does not read from the path, because a pipe can be read only once. Throws FILE_UNREADABLE if the path does not
+   * exist.
+   */
   isFolder(path: string): boolean;
   readStdin(): Promise<string>;
-  /** Returns at most `most` bytes from the beginning of stdin. */
+  /** Returns at most `maxBytes` bytes from the beginning of stdin. */
   readStdinBytes(most: number): Promise<Uint8Array>;
-  /** Runs another program, such as a credential helper, with `input` on its stdin. Ends it after half a minute. */
+  /**
+   * Runs another program, such as a credential helper, with `input` on its stdin. The default timeout is 30 seconds.
+   */
   runHelper(program: string, args: readonly string[], input: string, timeout?: Millis): Promise<HelperResult>;
   /**
-   * Shows `prompt` and returns the line that the user types, without showing it. Returns all of stdin if that is not a
-   * terminal. With `isExact`, it keeps a byte-order mark, and throws USAGE rather than change or cut the input.
+   * Shows `prompt` and returns the line that the user types, without echoing it. If stdin is not a terminal, returns
+   * all of stdin. With `isExact`, keeps a byte-order mark, and throws USAGE rather than alter or truncate the input.
    */
   readSecret(prompt: string, options?: { isExact: boolean }): Promise<string>;
   /**
-   * Shows `prompt` and returns the line that the user types. Returns the first line of stdin if that is not a terminal.
-   * On a terminal, returns "" as soon as `giveUp` is aborted.
+   * Shows `prompt` and returns the line that the user types. If stdin is not a terminal, returns its first line. On a
+   * terminal, returns "" as soon as `signal` is aborted.
    */
   readLine(prompt: string, giveUp?: AbortSignal): Promise<string>;
-  /** Calls `listener` on Ctrl-C, instead of ending the process, until cancelled. */
+  /** Calls `listener` on Ctrl-C, instead of exiting the process, until the returned function is called. */
   onInterrupt(listener: () => void): Cancel;
-  /** Like `onInterrupt`, but also for SIGTERM and SIGHUP. For commands that clean up before they end. */
+  /** Like `onInterrupt`, but also for SIGTERM and SIGHUP. For commands that clean up before they exit. */
   onStop(listener: () => void): Cancel;
-  /** The streams of this process, for programs that run in containers as if they were local. */
+  /** Returns the raw streams of this process, to attach them to a program in a container. */
   terminal(): Promise<Terminal>;
   /** Version of this program. */
   version: string;
   /** Command that starts swarmd, without its flags. */
   swarmd: readonly [string, ...string[]];
-  /** Command that starts a manager on which `swarm migrate load` can be tried (model/trial.ts). */
+  /** Command that starts a temporary manager, against which `swarm migrate save` tests its file (model/trial.ts). */
   trialManager: readonly [string, ...string[]];
   /** Checks whether this host has what a node needs. */
   checkHost(engine: string, stateDir: string): Promise<Finding[]>;
   /** The URL from which Node.js is downloaded for hosts. Unset: nothing is downloaded by default. */
   nodejsOrigin?: string;
-  /** Folder for units of systemd. Only set if systemd runs the host. */
+  /** Folder for systemd unit files. Only set if the host runs systemd. */
   unitFolder?: string;
 }
 
-/** The work of a command. It receives the operands, and the options under the names that commander gives them. */
+/**
+ * The implementation of a command. Receives the operands, and the options under the names that commander gives them.
+ */
 export type Handler<Options> = (operands: string[], options: Options, command: Command) => Promise<ExitCode | void>;
 
 export class App {
@@ -95,7 +110,10 @@ export class App {
   get io(): Io {
     return this.#io;
   }
-  /** Throws if the flags, the environment or the context are wrong. Commands that need no daemon work anyway. */
+  /**
+   * The daemon to connect to. Resolved lazily, so that commands that need no daemon work even if this throws because
+   * the flags, the environment or the context are invalid.
+   */
   get target(): Target {
     return (this.#target ??= targetOf(this.#flags, this.io));
   }
@@ -113,12 +131,14 @@ export class App {
     const { clusterClient, connectControl } = this.#connections;
     return (this.#cluster ??= clusterClient(connectControl(this.endpoint, this.io)));
   }
-  /** The node of the daemon, wherever that runs. */
+  /**
+   * Client of the daemon's node API. "Local" is from the daemon's point of view: the daemon may run on another host.
+   */
   get local(): LocalNodeClient {
     return (this.#local ??= this.#connections.connectNode(this.endpoint, this.io));
   }
 
-  /** Keeps stdout for the result. The text for people goes to stderr from now on. */
+  /** Reserves stdout for the machine-readable result: from now on, `io.out` writes to stderr. */
   reserveStdout(): void {
     const io = this.#io;
     this.#io = { ...io, out: (data) => io.err(data) };
@@ -128,14 +148,19 @@ export class App {
     this.result.addWarnings(warnings);
     for (const warning of warnings) this.io.err(asLines([`Warning: ${warning}`]));
   }
-  /** The same for an error after which the command has more to do. */
+  /**
+   * Prints an error after which the command continues, and adds it to the result. Returns the exit code for a failure.
+   */
   fail(error: SwarmError): ExitCode {
     this.result.addError(error);
     this.io.err(`Error: ${error.message}\n`);
     return exitCodes.failed;
   }
 
-  /** Takes the flags of a command line that the user is still typing. Only before the first use of `target`. */
+  /**
+   * For shell completion: selects the daemon by the flags of the command line that the user is still typing, and turns
+   * prompts and warnings off. Must be called before the first use of `target`.
+   */
   completeFor(flags: TargetFlags): void {
     this.#flags = flags;
     this.#isUnattended = true;
@@ -145,7 +170,7 @@ export class App {
     return must(this.#clients, 'the clients of a command that runs');
   }
 
-  /** Converts a handler into a function that commander can call. */
+  /** Wraps a handler as a commander action, which loads the daemon's clients first. */
   action<Options>(handler: Handler<Options>): (...args: unknown[]) => Promise<void> {
     return this.direct<Options>(async (...call) => {
       this.#clients = await import('./cluster-client.js');
@@ -170,7 +195,10 @@ export class App {
   }
 }
 
-/** Returns a flag of the program or of a command. `service create --host` has another meaning, and is a list. */
+/**
+ * Looks up a flag on the command and then on its parents. Skips lists, because `service create --host` is a list with
+ * another meaning.
+ */
 function flagOf(command: Command, name: keyof TargetFlags): string | undefined {
   for (let at: Command | null = command; at; at = at.parent) {
     const value: unknown = at.getOptionValue(name);

@@ -8,34 +8,33 @@ import type { Io } from './app.js';
 import { socketPath } from './connect.js';
 import { NOTICE_MS, type DaemonIo } from './system-service.js';
 
-/** As long as systemd waits for a service to stop. */
+/** The same as systemd's default timeout for stopping a service. */
 const STOP_MS: Millis = 90_000;
 const PROBE_MS: Millis = 50;
 
-/** How a daemon is started. */
 export interface Launch {
   host: string;
   stateDir: string;
-  /** All its flags, including the two above. */
+  /** All flags of the daemon, including `--host` and `--state-dir`. */
   flags: readonly string[];
   env: Io['env'];
 }
 
 export interface BackgroundDaemon extends Launch {
   pid: number;
-  /** Its main file. */
+  /** Path of the daemon's main script. */
   program: string;
 }
 
 export const logOf = (stateDir: string): string => join(stateDir, 'swarmd.log');
 
 /**
- * Returns the daemon at `host`. It is looked up in /proc, so the version that has started it does not matter. A daemon
- * that does not write to the log in its state directory was started by somebody else, and is not returned.
+ * Finds the daemon that listens at `host`. Searches /proc, so it does not matter which version started the daemon.
+ * Ignores a daemon that does not write to the log in its state directory: something else has started that daemon.
  */
 export function backgroundDaemonAt(host: string): BackgroundDaemon | undefined {
   for (const pid of readdirSync('/proc').map(Number).filter(Number.isInteger)) {
-    // A process may end at any time, and those of other users cannot be read.
+    // A process may exit at any time, and other users' processes cannot be read.
     const daemon = trySystemCall(
       () => asDaemon(pid, host),
       () => undefined,
@@ -58,8 +57,8 @@ function asDaemon(pid: number, host: string): BackgroundDaemon | undefined {
 }
 
 /**
- * Whether this user has started the process on this host, in a session of its own. Other users and containers can give
- * a process any arguments and variables, which must never be used for a daemon.
+ * Whether this user has started the process on this host, as a session leader. Other users and containers can give a
+ * process any arguments and environment, which must never be reused to start a daemon.
  */
 function isOwn(pid: number): boolean {
   const field = (of: number | 'self', name: string): string | undefined =>
@@ -74,14 +73,17 @@ function isOwn(pid: number): boolean {
 const wordsOf = (pid: number, file: 'cmdline' | 'environ'): string[] =>
   readFileSync(`/proc/${pid}/${file}`, 'utf8').split('\0').slice(0, -1);
 
-/** A process that has ended has no arguments, even if no parent has collected its exit code. */
+/** A process that has exited has an empty command line, even while it is a zombie. */
 const isRunning = (pid: number): boolean =>
   trySystemCall(
     () => wordsOf(pid, 'cmdline').length > 0,
     () => false,
   );
 
-/** Resolves when the daemon has ended. It tells the managers that it returns, so that its tasks stay on this node. */
+/**
+ * Stops the daemon, and resolves when it has exited. The daemon tells the managers that it is only restarting, so that
+ * its tasks stay on this node.
+ */
 export async function stopForRestart(io: DaemonIo, { pid, host }: BackgroundDaemon): Promise<void> {
   const signal = (name: NodeJS.Signals): void => {
     if (isRunning(pid)) process.kill(pid, name);

@@ -1,4 +1,4 @@
-/** Transfers backups to and from the daemon. */
+/** Transfers backups of the managers' state to and from the daemon. */
 import { once } from 'node:events';
 import { readFile, stat } from 'node:fs/promises';
 import type { ClientWritableStream } from '@grpc/grpc-js';
@@ -16,7 +16,7 @@ import { asThrown } from '../proto/rpc/local-client.js';
 import { changeError } from './call.js';
 import { streamError } from './clients.js';
 
-/** The daemon reads and checks a large backup, and writes it again with a sync. */
+/** Long, because the daemon must read and verify a large backup, and then write it to disk with fsync. */
 const RESTORE_TIMEOUT_MS = 300_000;
 const systemClock = new SystemClock();
 

@@ -1,7 +1,7 @@
 /**
- * Calls to the daemon. Without an answer, it is unknown whether a change was made. If the changed object
- * shows it, this module looks it up, and repeats a change that was not made. Otherwise it throws an error that names
- * the command which shows the state.
+ * Unary calls to the daemon, with retries. When a write gets no response, it is unknown whether the write was applied.
+ * If the changed object can tell, this module fetches the object, and repeats a write that was not applied. Otherwise
+ * it throws OUTCOME_UNKNOWN, which names a command with which the user can check.
  */
 import type { Client } from '@grpc/grpc-js';
 import { Backoff } from '../lib/backoff.js';
@@ -14,23 +14,26 @@ import { lineOf, readError } from './clients.js';
 import { commandFor, kindOf, outcomeOf, sameSpec, type Change, type Stored } from './outcome.js';
 
 export interface CallOptions<Response> {
-  /** For calls whose answer takes long even on an idle machine. */
+  /** For calls that are slow even on an idle machine. */
   timeoutMs?: Millis;
-  /** Message for the user when the answer takes long. "": none. */
+  /** Message for the user when the response is slow. "" prints nothing. */
   notice?: string;
-  /** This request changes nothing, or may be repeated without harm. */
+  /** The request changes nothing, or may be repeated without harm, so it is retried like a read. */
   readsOnly?: boolean;
-  /** Returns whether the object is as this request makes it. Default: whether it has the request's specification. */
+  /**
+   * Returns whether the current object reflects this request. Default: whether the object has the request's
+   * specification.
+   */
   isMade?: (now: Response) => boolean;
-  /** Command that shows whether the change was made. */
+  /** Command with which the user can check whether the change was applied. */
   shownBy?: string;
 }
 
 const systemClock = new SystemClock();
-/** Maximum attempts of a read. A daemon that restarts breaks the calls that it is serving. */
+/** Reads are retried because a daemon that restarts drops the calls that it is serving. */
 const READS_MAX = 3;
 const PAUSE = { first: 200, most: 2_000 };
-/** Limits for finding out whether a change was made. Managers restart and elect a leader in less time. */
+/** Limits for finding out whether a change was applied. Managers need less time to restart and elect a leader. */
 const LOOKS_MAX = 12;
 const LOOK_MS = 15_000;
 
@@ -46,7 +49,7 @@ export async function unary<C extends Client, M extends UnaryMethod<C>>(
     try {
       return await ask(client, method, request, options);
     } catch (error) {
-      // the command has ended: a retry would keep its process alive
+      // The command has finished, and a retry would keep the process alive.
       if (isClosed(client)) throw readError(client, error);
       const why = whyUnknown(error);
       if (effect !== 'reads' && why !== undefined) return findOut(client, method, request, effect, why, options);
@@ -58,11 +61,11 @@ export async function unary<C extends Client, M extends UnaryMethod<C>>(
 }
 
 function effectOf<C extends Client>(client: C, method: keyof C): Effect {
-  const { path } = client[method] as { path: string }; // as in clients of grpc-js
+  const { path } = client[method] as { path: string }; // grpc-js puts the path on each client method
   return policy.get(path)?.effect ?? 'acts';
 }
 
-/** Sends the request once, and tells the user if the answer takes long. */
+/** Sends the request once, and prints a notice if the response is slow. */
 async function ask<C extends Client, M extends UnaryMethod<C>>(
   client: C,
   method: M,
@@ -71,7 +74,7 @@ async function ask<C extends Client, M extends UnaryMethod<C>>(
 ): Promise<ResponseOf<C, M>> {
   const { endpoint, err, patience } = lineOf(client);
   const tell = (): void => {
-    // The notice would disturb a question of ssh.
+    // While the connection is being opened, ssh may be prompting the user, so the notice is postponed.
     if (endpoint.isOpening) cancel = systemClock.after(patience.noticeMs, tell);
     else if (notice !== '') err(`${notice}\n`);
   };
@@ -83,7 +86,7 @@ async function ask<C extends Client, M extends UnaryMethod<C>>(
   }
 }
 
-/** Returns why it is unknown whether a change was made, or undefined if it is known. */
+/** Returns why it is unknown whether a change was applied, or undefined if the outcome is known. */
 function whyUnknown(error: unknown): string | undefined {
   const silence = silenceOf(error);
   if (silence?.sent)
@@ -94,7 +97,10 @@ function whyUnknown(error: unknown): string | undefined {
   return undefined;
 }
 
-/** Converts the error of a change that cannot be looked up: to OUTCOME_UNKNOWN if the change may have been made. */
+/**
+ * Converts the error of a change that cannot be verified by a lookup. Returns OUTCOME_UNKNOWN if the change may have
+ * been applied.
+ */
 export function changeError<E>(client: Client, error: E, command: string): E | SwarmError {
   const why = whyUnknown(error);
   return why === undefined
@@ -102,6 +108,10 @@ export function changeError<E>(client: Client, error: E, command: string): E | S
     : swarmError('OUTCOME_UNKNOWN', { why, command }, { cause: error });
 }
 
+/**
+ * Handles a write that got no response: fetches its object to see whether the write was applied, and sends the write
+ * again if not.
+ */
 async function findOut<C extends Client, M extends UnaryMethod<C>>(
   client: C,
   method: M,
@@ -145,7 +155,8 @@ async function findOut<C extends Client, M extends UnaryMethod<C>>(
         break;
       }
     } catch (error) {
-      // Either one of the two requests succeeded, or the managers are not ready yet. The next lookup shows which.
+      // Either the original request or its retry succeeded, or the managers are not ready yet. The next lookup shows
+      // which.
       const isOpen = hasCode(error, 'NAME_CONFLICT') || whyUnknown(error) !== undefined;
       if (!isOpen && !(error instanceof SwarmError && error.retryable)) throw error;
       last = error;

@@ -1,6 +1,6 @@
 /**
- * Clients of the daemon, and the errors for missing answers. Only commands that call the daemon import
- * this module, so that the others start sooner.
+ * Creates the gRPC clients of the daemon, and the errors for calls that got no response. Only commands that call the
+ * daemon import this module, so that other commands start sooner.
  */
 import type { Client } from '@grpc/grpc-js';
 import { must } from '../lib/assert.js';
@@ -14,7 +14,7 @@ import { authorOf, type Env } from './author.js';
 import { PATIENCE, type Patience } from './connect.js';
 import type { Endpoint } from './endpoint/endpoint.js';
 
-/** What the calls of a client need besides the client. */
+/** What a call needs besides its client: the endpoint, and the means to retry and to print notices. */
 export interface Line {
   endpoint: Endpoint;
   clock: Clock;
@@ -46,7 +46,9 @@ export function lineOf(client: Client): Line {
   return must(lines.get(client), 'a client that this module made');
 }
 
-/** Converts the error of a call that has changed nothing. Returns errors that the daemon sent unchanged. */
+/**
+ * Converts the error of a call that has changed nothing. An error that the daemon itself sent is returned unchanged.
+ */
 export function readError<E>(
   client: Client,
   error: E,
@@ -57,7 +59,7 @@ export function readError<E>(
   const { endpoint } = lineOf(client);
   if (!silence.sent && !silence.late) {
     const { cause } = (error as SwarmError).cause as CallError;
-    // Either `open` has failed, or no daemon has answered on its connection.
+    // Either the endpoint could not open a connection, or no daemon responded on that connection.
     return cause instanceof SwarmError ? cause : endpoint.explain(cause);
   }
   const why = silence.late ? 'it runs, but its host may be very busy. Nothing was changed; try again later' : cut;

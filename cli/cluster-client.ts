@@ -1,4 +1,4 @@
-/** The client of the cluster: `ClusterApi` over the control socket. */
+/** The CLI's client of the cluster: implements `ClusterApi` with gRPC calls to a manager's `Control` service. */
 import type { ClientReadableStream } from '@grpc/grpc-js';
 import { must } from '../lib/assert.js';
 import { limits } from '../lib/limits.js';
@@ -37,7 +37,8 @@ import type { Context } from '../stackfiles/deploy/context.js';
 import { unary, type CallOptions } from './call.js';
 import { streamError } from './clients.js';
 
-// `App` loads all clients with one import, since each is a file of the bundle that a command must read.
+// Re-exported so that `App` loads all clients with one dynamic import: each import is another bundle file to read at
+// startup.
 export { connectControl, connectNode } from './clients.js';
 
 type StreamName = { [Name in CallName]: ControlCalls[Name]['isStream'] extends true ? Name : never }[CallName];
@@ -50,7 +51,10 @@ type Received<Name extends CallName> = Name extends ListMethod
     ? ControlCalls[Name]['answer']
     : AnswerOf<Uncapitalize<Name>>;
 
-/** A command may pass options, which override `OPTIONS`. Code that also runs in a manager passes its `Call`. */
+/**
+ * A command may pass options, which override `DEFAULT_CALL_OPTIONS`. Code that also runs inside a manager passes its
+ * `Call` instead.
+ */
 type UnaryMethods = {
   [Name in Exclude<CallName, StreamName> as Uncapitalize<Name>]: (
     request: RequestOf<ControlClient, Name>,
@@ -59,7 +63,7 @@ type UnaryMethods = {
 };
 
 export interface ClusterClient extends UnaryMethods, Pick<ClusterMethods, Uncapitalize<StreamName>> {
-  /** Reads a stream without a sink. Ends without an error when `signal` is aborted. */
+  /** Reads a stream as an async iterable. Ends without an error when `signal` is aborted. */
   stream<Name extends StreamName>(
     name: Name,
     request: Parameters<ControlClient[Name]>[0],
@@ -68,7 +72,7 @@ export interface ClusterClient extends UnaryMethods, Pick<ClusterMethods, Uncapi
   close(): void;
 }
 
-/** A registry or a backup target may be far away, and the engine may first try other addresses of it. */
+/** A registry or a backup target may be slow to reach, and the engine may first try several of its addresses. */
 const FAR = { timeoutMs: 60_000 };
 const AT_PROVIDER = { ...FAR, notice: 'Waiting for the provider of the zone.', shownBy: 'swarm dns ls' };
 const TO_ALL_MANAGERS = {
@@ -84,7 +88,7 @@ const WITH_TEST = {
 
 type OptionsFor<Method extends ClusterMethod> = (request: RequestTo<Method>) => CallOptions<unknown>;
 
-/** Defaults for calls that take long, and for changes that `unary` cannot look up. */
+/** Defaults for slow calls, and for changes whose outcome `callUnary` cannot verify by a lookup. */
 const OPTIONS: { [Method in ClusterMethod]?: OptionsFor<Method> } = {
   deployStack: ({ stack }) => ({ shownBy: `swarm stack history ${shellQuote(stack)}` }),
   resolveImage: () => FAR,
@@ -111,8 +115,9 @@ const OPTIONS: { [Method in ClusterMethod]?: OptionsFor<Method> } = {
 };
 
 /**
- * By the name of the message. An older manager leaves out the parts that it does not know. Nodes, services and tasks
- * have always been complete, and completing them again would take half the time of a short command.
+ * Functions that fill in default values, by message type. An older manager omits the fields that it does not know.
+ * Nodes, services and tasks are left out: managers have always sent all their fields, and filling them in would take
+ * half the time of a short command.
  */
 const COMPLETE: Partial<Record<string, (message: object) => object>> = {
   AlertChannel: makeAlertChannel,
@@ -129,13 +134,16 @@ const COMPLETE: Partial<Record<string, (message: object) => object>> = {
   Volume: makeVolume,
 };
 
-/** The part of `App` that a context needs. */
+/** The part of `App` that `createClusterContext` needs. */
 interface AppParts {
   cluster: ClusterClient;
   io: Required<Pick<Context, 'clock' | 'random' | 'onInterrupt'>>;
 }
 
-/** Returns what a command gives to the code in model/ and stackfiles/deploy/. Ctrl-C interrupts their waits. */
+/**
+ * Returns the context that the shared code in model/ and stackfiles/deploy/ takes. Ctrl-C interrupts the waits of that
+ * code.
+ */
 export function contextOf({ cluster, io }: AppParts): Context & ClusterAccess<ClusterMethod> {
   return {
     cluster,
@@ -146,7 +154,10 @@ export function contextOf({ cluster, io }: AppParts): Context & ClusterAccess<Cl
   };
 }
 
-/** Each method retries as `unary` does, and finds out in the same way whether a change without an answer was made. */
+/**
+ * Every unary method goes through `callUnary`, which retries, and checks whether a change without a response was
+ * applied.
+ */
 export function clusterClient(control: ControlClient): ClusterClient {
   const methods = methodsFrom(({ name, method, responseType, isStream }) => async (request, call, sink) => {
     if (isStream) return pipe(control, name, request, call, must(sink, 'a sink'));
@@ -156,7 +167,7 @@ export function clusterClient(control: ControlClient): ClusterClient {
   return { ...methods, stream: iterate.bind(undefined, control), close: () => control.close() } as ClusterClient;
 }
 
-/** Completes the stored objects in an answer: the answer itself, or its fields. */
+/** Fills in the default values of the stored objects in a response: either the response itself, or its fields. */
 function completed(type: string, answer: object): object {
   const complete = COMPLETE[type];
   if (complete) return complete(answer);
@@ -190,7 +201,7 @@ async function* iterate(
   }
 }
 
-/** Resolves when the stream is complete, or the call is cancelled. A watch is never complete. */
+/** Resolves when the stream ends, or the call is cancelled. A watch never ends normally, so its end is an error. */
 function pipe(
   control: ControlClient,
   name: CallName,

@@ -1,5 +1,6 @@
 /**
- * Suggests words when the user presses Tab in a shell: commands, flags, and names of services, nodes and other objects.
+ * Shell completion: suggests commands, flags, and the names of services, nodes and other objects. A command line is
+ * `swarm [noun] verb`, such as `swarm service ls`.
  */
 import { Command } from 'commander';
 import { SwarmError } from '../lib/errors.js';
@@ -24,7 +25,7 @@ export interface Commands {
   nouns: readonly Noun[];
 }
 
-/** Returns what the last word may become. `words`: everything typed after `swarm`. The last word may be empty. */
+/** Returns the completions of the last word, which may be empty. `words` is everything typed after `swarm`. */
 export async function complete(app: App, commands: Commands, words: readonly string[]): Promise<string[]> {
   const typed = words.at(-1) ?? '';
   const { flags, rest } = withoutFlags(rejoined(words.slice(0, -1)));
@@ -80,14 +81,14 @@ async function possibleAfter(
   const operands = rest.filter((each, at) => !each.startsWith('-') && !takesValue(rest[at - 1]));
   const all = command.registeredArguments;
   const next = all[operands.length] ?? (all.at(-1)?.variadic ? all.at(-1) : undefined);
-  if (!next || verb.name === 'create') return []; // the user chooses a new name
+  if (!next || verb.name === 'create') return []; // `create` takes a new name
   if (rest.includes('--stale')) return namesFor(app, 'volume');
   return next.argChoices ?? namesFor(app, next.name());
 }
 
 /**
- * Returns the names that a flag or an operand takes, or none if the swarm does not answer. Its own name tells the kind,
- * such as `--network-add` or `service|task`.
+ * Returns the object names that a flag or an operand accepts, or none if the swarm does not respond. The kind of object
+ * is inferred from the parameter's name, such as `--network-add` or `service|task`.
  */
 async function namesFor(app: App, asked: string): Promise<string[]> {
   const kinds = KINDS.filter((kind) => new RegExp(`\\b${kind}\\b`).test(asked));
@@ -100,7 +101,7 @@ async function namesFor(app: App, asked: string): Promise<string[]> {
 }
 
 /**
- * Labels and host names may be any text. Shells read one suggestion from each line, and a command would take a name
+ * Labels and host names may be any text, but shells read one suggestion from each line, and a command would take a name
  * that begins with a dash for a flag.
  */
 const isOffered = (name: string): boolean => !/^-|^$|\p{Cc}/u.test(name);

@@ -1,4 +1,7 @@
-/** Finds the daemon on this host. */
+/**
+ * Connecting to the daemon on this host: its control socket, the timeouts of calls, and the errors if no daemon
+ * listens.
+ */
 import { connect } from 'node:net';
 import type { Millis } from '../lib/clock.js';
 import { asDockerSocket } from '../engine/address.js';
@@ -7,16 +10,15 @@ import { shellQuote } from '../lib/shell-quote.js';
 
 export const DEFAULT_HOST = 'unix:///run/swarm/swarm.sock';
 
-/** How long a call waits for its answer. */
 export interface Patience {
-  /** Until the user is told that it still waits. */
+  /** After this time, the user is told that a call is still waiting. */
   noticeMs: Millis;
   /**
-   * Until the call fails. Managers without an answer from the others report that within seconds. So only a very busy
-   * host takes longer, or a daemon that hangs.
+   * After this time, a call fails. A manager that cannot reach the other managers reports that within seconds, so only
+   * a very busy host or a hung daemon takes longer.
    */
   answerMs: Millis;
-  /** Until another host counts as lost, if it does not even answer a handshake or a ping. */
+  /** After this time, a remote host that does not even respond to a handshake or a ping counts as lost. */
   silenceMs: Millis;
 }
 export const PATIENCE: Patience = { noticeMs: 5_000, answerMs: 60_000, silenceMs: 5_000 };
@@ -37,7 +39,9 @@ export function socketPath(host: string): string {
 const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException | undefined)?.code ?? '';
 /** Whether a connection has failed because the user may not use the socket. */
 export const isDenied = (error: unknown): boolean => ['EACCES', 'EPERM'].includes(codeOf(error));
-/** Whether a connection has failed because there is no socket, or an ended daemon left it behind. */
+/**
+ * Whether a connection has failed because the socket does not exist, or was left behind by a daemon that has exited.
+ */
 export const isUnserved = (error: unknown): boolean => ['ENOENT', 'ECONNREFUSED'].includes(codeOf(error));
 
 /** Returns the error for a connection that could not be made. */
@@ -56,7 +60,7 @@ export function notRunning(host: string, cause: unknown): SwarmError {
   return new SwarmError('UNREACHABLE', (wasAccepted && wrongSocket(host)) || `${hint}\n${messageOf(cause)}`, { cause });
 }
 
-/** Explains a socket that accepts connections, but serves the Docker API. */
+/** Returns an explanation if `host` is a socket of the Docker API rather than the control socket. */
 function wrongSocket(host: string): string | undefined {
   const found = asDockerSocket(socketPath(host));
   if (!found) return undefined;
@@ -66,8 +70,8 @@ function wrongSocket(host: string): string | undefined {
 }
 
 /**
- * Returns whether a process accepts connections at a local socket. Rejects with the error of `notRunning` if this user
- * may not connect.
+ * Returns whether a process accepts connections at a local socket. Rejects with UNREACHABLE if this user may not
+ * connect.
  */
 export function answers(path: string): Promise<boolean> {
   return new Promise((resolve, reject) => {

@@ -30,16 +30,14 @@ import {
 
 export const DEFAULT_STATE_DIR = '/var/lib/swarm';
 const PROBE_MS = 50;
-/**
- * A probe of the socket costs almost nothing. A question to systemd starts a process, which slows the daemon's start.
- */
+/** Probing the socket costs almost nothing. Querying systemd starts a process, which slows the daemon's start. */
 const PROBES_PER_QUESTION = 20;
 const LOG_LINES_SHOWN = 15;
 
 export interface DaemonOptions extends PageFlags {
   host: string;
   stateDir: string;
-  /** Default: swarmd chooses it. */
+  /** Address of the container engine. By default, swarmd chooses the engine. */
   engine?: string;
   /** Address at which to serve the Docker API over the network. */
   api?: string;
@@ -47,15 +45,18 @@ export interface DaemonOptions extends PageFlags {
   apiName?: string;
   /** Address at which to serve metrics for Prometheus. */
   metrics?: string;
-  /** What tasks may do on this host. A daemon that already runs keeps its own setting. */
+  /**
+   * The opt-ins (`--allow`): what tasks may do on this host beyond a plain container. A daemon that is already running
+   * keeps its own setting.
+   */
   allow: readonly string[];
   /** Whether to run swarmd as a service, if systemd runs this host. */
   service: boolean;
 }
 
 /**
- * Returns once a daemon answers at `host`. Starts one if needed, which keeps running when this process ends. Returns
- * whether it has. Throws DAEMON_FAILED, ROOT_NEEDED.
+ * Returns once a daemon responds at `options.host`, and starts one if needed, which outlives this process. Returns true
+ * if it has started a daemon. Throws DAEMON_FAILED, ROOT_NEEDED.
  */
 export async function ensureDaemon(io: Io, options: DaemonOptions): Promise<boolean> {
   const path = socketPath(options.host);
@@ -75,7 +76,8 @@ export async function ensureDaemon(io: Io, options: DaemonOptions): Promise<bool
 }
 
 /**
- * Warns about options without effect. For example, the daemon keeps running with its old options after `swarm leave`.
+ * Warns about options that have no effect because the daemon is already running. For example, the daemon keeps running
+ * with its old options after `swarm leave`.
  */
 export function warnOfIgnored(io: Io, options: DaemonOptions): void {
   const { stateDir, engine, api, apiName, metrics, allow } = options;
@@ -96,7 +98,7 @@ export function warnOfIgnored(io: Io, options: DaemonOptions): void {
   );
 }
 
-/** Warns about missing parts of the host. Throws HOST_UNFIT if no node can work there. */
+/** Warns about things that the host lacks. Throws HOST_UNFIT if a node cannot work there at all. */
 async function refuseUnfit(io: Io, { engine, stateDir, host }: DaemonOptions): Promise<void> {
   const findings = await io.checkHost(engine ?? engineOf(io.env, socketPath(host)) ?? DEFAULT_ENGINE, stateDir);
   for (const finding of findings.filter(({ level }) => level === 'poor')) io.err(`Warning: ${inWords(finding)}\n`);
@@ -106,7 +108,7 @@ async function refuseUnfit(io: Io, { engine, stateDir, host }: DaemonOptions): P
 
 async function startAsService(io: Io, folder: string, options: DaemonOptions): Promise<void> {
   const unit = unitOf(folder, options.stateDir, DEFAULT_STATE_DIR);
-  // a service does not get the environment of this command
+  // A systemd service does not inherit this command's environment, so pass the engine as a flag.
   const engine = options.engine ?? engineOf(io.env, socketPath(options.host));
   const flags = daemonFlags({ ...options, ...(engine === undefined ? {} : { engine }) });
   try {
@@ -119,7 +121,7 @@ async function startAsService(io: Io, folder: string, options: DaemonOptions): P
   io.err(`swarmd now runs as a service and starts with this host: see "systemctl status ${shellQuote(unit.name)}".\n`);
 }
 
-/** Returns the unit that we wrote for the daemon at `host`. */
+/** Returns the systemd unit that `swarm` has written for the daemon at `host`. */
 export const unitAt = ({ unitFolder }: Pick<Io, 'unitFolder'>, host: string): Unit | undefined =>
   unitFolder === undefined ? undefined : serviceAt(unitFolder, host);
 
@@ -138,15 +140,16 @@ export const canRestartDaemon = (io: Io, host: string): boolean =>
   (unitAt(io, host) ?? backgroundDaemonAt(host)) !== undefined;
 
 /**
- * Replaces the daemon at `host` by the installed version, with the same flags except for `changed`, and returns once that answers. `last`:
- * how it was started in the background, in case it has ended. Throws NO_SERVICE, DAEMON_FAILED.
+ * Replaces the daemon at `host` with the installed version, and returns once the new daemon responds. The flags stay
+ * the same, except for `changed`. `lastLaunch` says how to start a background daemon that has already exited. Throws
+ * NO_SERVICE, DAEMON_FAILED.
  */
 export async function restartDaemon(
   io: DaemonIo,
   host: string,
   { last, changed = [] }: { last?: Launch | undefined; changed?: NewFlags } = {},
 ): Promise<void> {
-  // This comes first, because a host may still have the unit of an earlier membership.
+  // Look for a background daemon first, because the host may still have a unit from an earlier membership.
   const daemon = backgroundDaemonAt(host);
   if (daemon) return restartInBackground(io, { ...daemon, flags: withFlags(daemon.flags, changed) });
   if (last) return startInBackground(io, last);
@@ -165,7 +168,8 @@ function withFlags(flags: readonly string[], changed: NewFlags): string[] {
 }
 
 async function restartInBackground(io: DaemonIo, daemon: BackgroundDaemon): Promise<void> {
-  // If Ctrl-C or a lost terminal ended this command between the two steps, the host would have no daemon.
+  // Ignore signals while stopping: if Ctrl-C or a lost terminal ended this command between the stop and the start, the
+  // host would have no daemon.
   const cancel = io.onStop(() => undefined);
   await stopForRestart(io, daemon).finally(cancel);
   try {
@@ -176,7 +180,10 @@ async function restartInBackground(io: DaemonIo, daemon: BackgroundDaemon): Prom
   }
 }
 
-/** Resolves when the daemon of the unit answers. Throws DAEMON_FAILED. */
+/**
+ * Resolves when the unit's daemon responds. Throws DAEMON_FAILED after a timeout, or if systemd has to restart the
+ * daemon.
+ */
 async function untilServes(io: DaemonIo, unit: Unit, host: string): Promise<void> {
   const path = socketPath(host);
   const deadline = io.clock.monotonic() + START_MS;
@@ -207,7 +214,7 @@ async function startInBackground(io: DaemonIo, options: Launch): Promise<void> {
   let isNoticed = false;
   let why: string | undefined;
   void ended.then((how) => (why = how));
-  child.unref(); // it keeps running when this process ends
+  child.unref(); // the daemon outlives this process
   while (!(await answers(path))) {
     const waited = io.clock.monotonic() - startedAt;
     if (why === undefined && waited > START_MS) why = silent(options.host);
@@ -220,12 +227,12 @@ async function startInBackground(io: DaemonIo, options: Launch): Promise<void> {
   }
 }
 
-/** `backgroundDaemonAt` recognizes a daemon by the first two flags. */
+/** The order matters: `findBackgroundDaemon` recognizes a daemon by the first two flags. */
 function daemonFlags(options: DaemonOptions): string[] {
   return ['--state-dir', resolve(options.stateDir), '--host', options.host, ...settingFlags(options)];
 }
 
-/** Returns the flags that swarmd and `swarm start-daemon` have in common, except for its places. */
+/** Returns the flags that swarmd and `swarm start-daemon` have in common, except for --state-dir and --host. */
 export function settingFlags(options: DaemonOptions): string[] {
   const { engine, allow, api, apiName, metrics } = options;
   return [
@@ -261,7 +268,7 @@ function launch(
   }
 }
 
-/** Resolves to a description of the process's end. */
+/** Resolves to a description of how the process exited, or why it could not start. */
 function endOf(child: ChildProcess): Promise<string> {
   return new Promise((resolve) => {
     child.once('error', (error) => resolve(error.message));

@@ -1,6 +1,6 @@
 import { hasCode } from '../lib/errors.js';
 
-/** How `swarm` ended, for scripts. */
+/** The exit codes of `swarm`, on which scripts rely. */
 export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes] | ProgramCode;
 /** The exit code of a program in a container, which `exec` and `attach` return. */
 export type ProgramCode = number & { readonly isOfProgram: true };
@@ -11,7 +11,7 @@ export const exitCodes = {
   done: 0,
   /** Refused, unreachable, wrong usage, or a change that failed. */
   failed: 1,
-  /** Nothing has failed, but canaries wait for a promotion. */
+  /** Nothing has failed, but canaries (trial tasks of a new version) wait for a promotion. */
   awaitsPromotion: 3,
   /**
    * The connection to a program in a container broke, and the program may still run. Docker uses this code for its own

@@ -1,6 +1,8 @@
 #!/usr/bin/env -S node --
-// Without the dashes, Node.js 20 takes `--env-file` as its own flag, although it comes after the program's name.
+// The "--" in the shebang is needed because Node.js 20 would take `--env-file` as its own flag, even after the script's
+// name.
 import { acceptNodejs } from '../host/nodejs-version.js';
 
-// An old Node.js would fail to parse or link a static import, before any line has run.
+// The import is dynamic because an old Node.js would fail to parse or link a static import before the version check has
+// run.
 if (acceptNodejs('swarm')) void import('./start.js');

@@ -1,4 +1,7 @@
-/** Finds out whether a change was made if its answer was lost, from the current state of its object. Pure. */
+/**
+ * Pure functions that infer from an object's current state whether a change was applied, after the response to the
+ * change was lost.
+ */
 import { shellQuote } from '../lib/shell-quote.js';
 import {
   makeCluster,
@@ -25,12 +28,14 @@ export interface Stored {
 }
 
 /**
- * `made`: the change was made. `missing`: it was not made, and can be requested again, because it takes effect at most
- * once. `pending`: it was not made, but may be in progress. `unclear`: another user may have changed the object.
+ * - `made`: the change was applied.
+ * - `missing`: the change was not applied, and is safe to retry, because it takes effect at most once.
+ * - `pending`: the change was not applied, but may be in progress.
+ * - `unclear`: another user may have changed the object.
  */
 export type Outcome = 'made' | 'missing' | 'pending' | 'unclear';
 
-/** `isMade`: returns whether the object is as the change makes it. */
+/** `current` is undefined if the object does not exist. `isApplied` returns whether the object reflects the change. */
 export function outcomeOf(
   effect: Exclude<Effect, 'reads' | 'acts'>,
   request: Change,
@@ -39,7 +44,7 @@ export function outcomeOf(
 ): Outcome {
   switch (effect) {
     case 'creates':
-      // the name may also be the beginning of another object's id
+      // The lookup by name may also have matched a prefix of another object's id.
       if (!now || now.spec?.name !== request.spec?.name) return 'missing';
       return isMade(now) ? 'made' : 'unclear';
     case 'updates':
@@ -54,13 +59,13 @@ export function outcomeOf(
 /** Returns "Service" for "UpdateService". */
 export const kindOf = (method: string): string => method.replace(/^[A-Z][a-z]+/, '');
 
-/** Converts the specifications of each kind into the form in which they are compared. */
+/** For each kind of object: converts a specification into the form in which it is compared. */
 const complete: Record<string, (spec: object) => object> = {
   Cluster: (spec) => makeCluster({ spec }).spec,
   Node: (spec) => makeNode({ spec }).spec,
   Service: (spec) => {
     const made = makeServiceSpec(spec);
-    made.task_template.container_spec.pull_options = null; // no answer shows credentials
+    made.task_template.container_spec.pull_options = null; // responses never contain credentials
     return made;
   },
   Network: (spec) => makeNetwork({ spec }).spec,
@@ -73,7 +78,7 @@ export function sameSpec(method: string, a: object | null | undefined, b: object
   return Boolean(form && a && b) && sameMessage(form?.(a ?? {}), form?.(b ?? {}));
 }
 
-/** Returns the command that shows whether a change was made. */
+/** Returns the command with which the user can check whether a change was applied. */
 export function commandFor(effect: Effect, method: string, { ref, spec }: Change): string {
   const kind = kindOf(method).toLowerCase();
   return effect === 'acts' || kind === 'cluster'

@@ -1,4 +1,4 @@
-/** Files with keys on the user's disk. */
+/** Writes files that contain keys or secrets to the user's disk. */
 import { randomBytes } from 'node:crypto';
 import { open, realpath, rename, rm, stat, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -8,9 +8,9 @@ import { fileError } from '../lib/files.js';
 const OWNER_ONLY = 0o600;
 
 /**
- * Writes the whole file or nothing: it writes a temporary file next to the destination, and renames it at the end. An
- * existing file stays until then. Only the owner can read the result, even if others could read the old file.
- * `instead`: what to do if the destination is a device or a pipe. Throws FILE_UNWRITABLE.
+ * Writes a file atomically, by renaming a temporary file next to the destination. Only the owner can read the result,
+ * even if others could read the file that it replaces. `alternative` is advice for the error if the destination is a
+ * device or a pipe. Throws FILE_UNWRITABLE.
  */
 export async function writePrivateFile(path: string, file: Uint8Array | string, instead = ''): Promise<void> {
   try {
@@ -23,15 +23,15 @@ export async function writePrivateFile(path: string, file: Uint8Array | string, 
     } finally {
       await rm(temporary, { force: true });
     }
-    await syncAndClose(await open(dirname(place), 'r')); // so that its name survives a power failure too
+    await syncAndClose(await open(dirname(place), 'r')); // makes the rename durable
   } catch (error) {
     throw fileError('FILE_UNWRITABLE', path, error);
   }
 }
 
 /**
- * Returns the file behind links. Throws FILE_UNWRITABLE for a folder, and for a device or a pipe: a file in its place
- * would break the host.
+ * Resolves symbolic links. Throws FILE_UNWRITABLE for a folder, and for a device or a pipe, since replacing that with a
+ * file would break the host.
  */
 async function placeOf(path: string, instead: string): Promise<string> {
   const there = await stat(path).catch((error: NodeJS.ErrnoException) => {

@@ -1,3 +1,7 @@
+/**
+ * Builds the `swarm` program with commander, and runs it. To start quickly, only the command that is called gets
+ * loaded.
+ */
 import { Command, CommanderError } from 'commander';
 import { AssertionFailure } from '../lib/assert.js';
 import { messageOf, swarmError } from '../lib/errors.js';
@@ -15,7 +19,7 @@ import type { Noun, Verb } from './verb.js';
 
 type OnCall = (command: Command) => void;
 
-/** Carries out a command. `argv`: the arguments after the program's name. */
+/** Runs a command line. `argv` is the arguments after the program's name. */
 export async function run(argv: readonly string[], io: Io): Promise<ExitCode> {
   const app = new App(legible(io));
   const code = await runCommand(app, argv);
@@ -38,7 +42,7 @@ async function runCommand(app: App, argv: readonly string[]): Promise<ExitCode> 
   }
 }
 
-/** Commander has printed its help, or its error. */
+/** Commander has already printed its help or its error, so this only records the result. */
 function endOfParsing({ result }: App, { exitCode, message }: CommanderError): ExitCode {
   if (exitCode === 0) {
     result.isAsked = false;
@@ -90,7 +94,8 @@ function buildProgram(app: App): Command {
 }
 
 /**
- * Adds the text that help lists for each command, and the rest of a command when it is called or its help is requested.
+ * Registers the name and description of each command. The rest of a command is loaded when it is called, or when its
+ * help is requested.
  */
 function addCommands(parent: Command, rows: readonly (Verb | Noun)[], app: App, onCall?: OnCall): void {
   const complete = async (command: Command): Promise<void> => {
@@ -105,7 +110,7 @@ function addCommands(parent: Command, rows: readonly (Verb | Noun)[], app: App, 
   parent.addCommand(helpCommand(parent, complete));
 }
 
-/** Adds the subcommands, operands, flags and work of a command, if its row has any. */
+/** Adds the subcommands, operands, flags and action that the command's registry entry defines. */
 async function completeCommand(
   command: Command,
   rows: readonly (Verb | Noun)[],
@@ -120,7 +125,7 @@ async function completeCommand(
   addWords(command);
 }
 
-/** Replaces commander's own help command, which would not complete a command before it shows its help. */
+/** Replaces commander's own help command, which would not load a command before showing its help. */
 function helpCommand(parent: Command, complete: (command: Command) => Promise<void>): Command {
   return new Command('help')
     .copyInheritedSettings(parent)

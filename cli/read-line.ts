@@ -9,8 +9,9 @@ import { limits } from '../lib/limits.js';
 type Input = Readable & { isTTY?: boolean };
 
 /**
- * Shows `prompt`, and returns a line from the terminal without showing it. Returns all of `input` if that is not a
- * terminal. Rejects with an AbortError on Ctrl-C. `isExact`: as in `Io`.
+ * Shows `prompt`, and returns a line from the terminal without echoing it. If `input` is not a terminal, returns all of
+ * the input. Rejects with an AbortError on Ctrl-C. With `isExact`, keeps a byte-order mark, and throws USAGE rather
+ * than alter or truncate the input.
  */
 export async function readSecret(
   prompt: string,
@@ -54,7 +55,7 @@ function checkTypedLine(line: string): void {
 
 /**
  * Shows `prompt`, and returns a line that the user types. Returns the first line of `input` if that is not a terminal.
- * Rejects with an AbortError on Ctrl-C. On a terminal, returns "" as soon as `giveUp` is aborted.
+ * Rejects with an AbortError on Ctrl-C. On a terminal, returns "" as soon as `signal` is aborted.
  */
 export async function readLine(prompt: string, input: Input, output: Writable, giveUp?: AbortSignal): Promise<string> {
   if (input.isTTY) return ask(prompt, input, output, giveUp);

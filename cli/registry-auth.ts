@@ -12,11 +12,11 @@ import type { Io } from './app.js';
 
 const IN_ENVIRONMENT = 'DOCKER_AUTH_CONFIG';
 /**
- * A helper returns this name instead of a user's if its secret is an identity token (docker/docker-credential-helpers).
+ * A credential helper returns this as the user name if the secret is an identity token
+ * (docker/docker-credential-helpers).
  */
 const TOKEN_USER = '<token>';
 
-/** What this needs of the command's environment. */
 export type CredentialSources = Pick<Io, 'env' | 'readFile' | 'runHelper'>;
 
 type Json = Readonly<Record<string, unknown>>;
@@ -29,13 +29,13 @@ interface AuthConfig {
   registrytoken?: string;
 }
 
-/** Returns "" if there are none. Throws REGISTRY_CREDENTIALS. */
+/** Returns the encoded credentials for the image's registry, or "" if there are none. Throws REGISTRY_CREDENTIALS. */
 export async function registryAuth(io: CredentialSources, image: string): Promise<string> {
   const found = given(io, registryOf(image)) ?? (await kept(io, registryOf(image)));
   return found ? Buffer.from(JSON.stringify(found)).toString('base64url') : '';
 }
 
-/** Returns the credentials that a pipeline passes without a file. */
+/** Reads $DOCKER_AUTH_CONFIG, with which a CI pipeline passes credentials without a file. */
 function given({ env }: CredentialSources, server: string): AuthConfig | undefined {
   const text = env[IN_ENVIRONMENT];
   return text
@@ -72,7 +72,7 @@ function parseConfig(text: string, server: string, path: string): Json {
   }
 }
 
-/** Keys may also be URLs of the registry, which older programs wrote. */
+/** A key of `auths` may also be a URL of the registry, as older programs wrote it. */
 function readAuths(auths: Json, server: string, path: string): AuthConfig | undefined {
   const key = server in auths ? server : Object.keys(auths).find((name) => hostOf(name) === hostOf(server));
   if (key === undefined) return undefined;
@@ -113,7 +113,7 @@ async function askHelper(
   try {
     answer = asRecord(JSON.parse(output));
   } catch {
-    throw refuse(`${program} did not answer with JSON`); // its answer may be a secret
+    throw refuse(`${program} did not answer with JSON`); // the output may contain a secret
   }
   const { Username: username, Secret: secret } = answer;
   if (typeof username !== 'string' || typeof secret !== 'string')

@@ -1,9 +1,12 @@
-/** All commands, with the text that help lists for each. The rest of a command is loaded when it is called. */
+/**
+ * All commands, with the description that help lists for each. A verb is a command, such as `ls`, and a noun is a group
+ * of commands, such as `service`. The rest of a command is loaded only when it is called.
+ */
 import type { PayloadKind } from './commands/payload/kind.js';
 import type { AddCommand } from './commands/shared.js';
 import type { Noun, Verb } from './verb.js';
 
-/** Returns a command that has its own file. */
+/** Defines a command whose file exports `addCommand`. */
 function verb(name: string, says: string, file: () => Promise<{ addCommand: AddCommand }>, ...aliases: string[]): Verb {
   return { name, aliases, says, load: async () => (await file()).addCommand };
 }

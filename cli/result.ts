@@ -1,14 +1,19 @@
-/** What a command that changes something prints with `--format json`: one object, however the command ends. */
+/**
+ * The result that a mutating command prints with `--format json`: exactly one JSON object, however the command ends.
+ */
 import { messageOf, SwarmError, swarmError } from '../lib/errors.js';
 import { exitCodes, type ExitCode } from './exit-codes.js';
 
 type Status = 'succeeded' | 'planned' | 'running' | 'awaits_promotion' | 'interrupted' | 'failed';
 
-/** `status`: for a command that exits with 0, but has not seen its change succeed. */
+/**
+ * `status` is set by a command that exits with 0 without having seen its change succeed, as in a dry run or with
+ * --detach.
+ */
 type Fields = { status?: 'planned' | 'running'; warnings?: readonly string[] } & Record<string, unknown>;
 
 export class CommandResult {
-  /** Whether the command line asks for it. */
+  /** Whether the command line has `--format json`. */
   isAsked = false;
   #fields: Fields = {};
   readonly #warnings = new Set<string>();
@@ -20,7 +25,7 @@ export class CommandResult {
   addWarnings(warnings: readonly string[]): void {
     for (const warning of warnings) this.#warnings.add(warning);
   }
-  /** The first error is the cause. Later ones, such as that of a rollback, follow from it. */
+  /** Keeps only the first error, which is the cause. Later errors, such as that of a rollback, are consequences. */
   addError(error: unknown): void {
     this.#error ??= error;
   }

@@ -1,4 +1,4 @@
-/** The text of `swarm --help`: an example, and the commands in groups, with the daily ones first. */
+/** The text of `swarm --help`: an example, and the commands in groups, with the everyday commands first. */
 import { must } from '../lib/assert.js';
 
 const GROUPS: Readonly<Record<string, readonly string[]>> = {
@@ -19,7 +19,7 @@ Example (the manual's tutorial leads on to production):
   swarm stack deploy --build shop   # build and deploy ./compose.yaml
   swarm status                      # check its health`;
 
-/** Returns the heading under which help lists a command of the top level. */
+/** Returns the heading under which help lists a top-level command. */
 export const groupOf = (name: string): string =>
   must(
     Object.keys(GROUPS).find((group) => GROUPS[group]?.includes(name)),

@@ -1,4 +1,4 @@
-/** `swarm`: gives the commands this process, its streams and the real clock. */
+/** Starts `swarm`: implements `Io` with this process, its streams and the real clock, and runs the command line. */
 import { once } from 'node:events';
 import { closeSync, existsSync, fstatSync, openSync, readSync, statSync, writeSync } from 'node:fs';
 import { constants } from 'node:os';
@@ -17,7 +17,7 @@ import { run } from './program.js';
 import type { Size } from './terminal.js';
 import { decodeText } from '../lib/decode-text.js';
 
-/** Throws FILE_UNREADABLE. */
+/** Runs `read`, and converts its error to FILE_UNREADABLE. */
 function reading<T>(path: string, read: () => T): T {
   try {
     return read();
@@ -29,7 +29,7 @@ function reading<T>(path: string, read: () => T): T {
 }
 const CHUNK_BYTES = 1024 * 1024;
 
-/** Returns the beginning of a file, which may be a device without an end. */
+/** Returns at most `maxBytes` from the beginning of a file, which may be an endless device. */
 function readBytes(path: string, most: number): Uint8Array {
   return reading(path, () => {
     const fd = openSync(path, 'r');
@@ -95,7 +95,7 @@ const io: Io = {
   isFolder: (path) => reading(path, () => statSync(path).isDirectory()),
   readStdin: async () => asText('-', await readStdinBytes(TEXT_MAX + 1)),
   readStdinBytes,
-  // Few commands run programs or ask questions. The others do not load the code for it.
+  // Few commands run programs or prompt the user, so that code is imported lazily.
   runHelper,
   readLine: async (prompt, giveUp) =>
     (await import('./read-line.js')).readLine(prompt, process.stdin, process.stderr, giveUp),
@@ -108,7 +108,7 @@ const io: Io = {
   onStop: (listener) => {
     const forget = (): void => STOPS.forEach((signal) => process.off(signal, stop));
     const stop = (signal: NodeJS.Signals): void => {
-      forget(); // the next signal ends the command at once
+      forget(); // a second signal kills the process
       stoppedBy = signal;
       listener();
     };
@@ -131,14 +131,15 @@ const io: Io = {
   trialManager: [process.execPath, join(import.meta.dirname, '../node/trial.js')],
 };
 
-/** Ends the process. A reader that has seen enough, such as `head`, closes the pipe, which is not an error. */
+/** EPIPE is not an error: a reader that has seen enough, such as `head`, closes the pipe. */
 function outputFailed({ code, message }: NodeJS.ErrnoException): never {
   if (code === 'EPIPE') process.exit(0);
   process.stderr.write(`Error: cannot write standard output: ${message}\n`);
   process.exit(1);
 }
 process.stdout.on('error', outputFailed);
-// Node.js writes to a file once, and does not check how much of the data a full disk has taken.
+// Retry short writes: Node.js calls write(2) only once for a file, and does not check how much of the data a full disk
+// has accepted.
 if (fstatSync(process.stdout.fd).isFile()) {
   process.stdout._write = (chunk: Buffer, _encoding, done) => {
     try {
@@ -150,11 +151,11 @@ if (fstatSync(process.stdout.fd).isFile()) {
   };
 }
 
-// When nothing is left to do, this saves the time in which Node.js would free its heap.
-// Without an exit code, it has run out of work while the command still waits.
+// Exiting explicitly when the event loop is empty saves the time that Node.js would spend freeing its heap. If no exit
+// code is set by then, the loop has run dry while the command was still waiting, which is a failure.
 process.once('beforeExit', () => process.exit(process.exitCode ?? exitCodes.failed));
 waitForFarHosts();
 void run(process.argv.slice(2), io).then((code) => {
-  // The exit code that shells use for a program that a signal has ended.
+  // After a signal, use the exit code that shells report for a program killed by that signal.
   process.exitCode = stoppedBy && code === exitCodes.interrupted ? 128 + constants.signals[stoppedBy] : code;
 });

@@ -1,4 +1,4 @@
-/** Says for which tasks `swarm leave` waits. */
+/** Shows which tasks `swarm leave` is waiting for. */
 import { json } from 'node:stream/consumers';
 import { isOfTask } from '../engine/own-containers.js';
 import { millisToNanos, sleep, type Millis } from '../lib/clock.js';
@@ -14,7 +14,7 @@ const LOOK_MS: Millis = 5_000;
 const NODE_LABEL = 'com.docker.swarm.node.id';
 
 interface StoppingTask {
-  /** Also the name of its container. */
+  /** The task's name, which is also the name of its container. */
   name: string;
   grace: Millis;
 }
@@ -30,7 +30,7 @@ export async function followStoppingTasks(app: App, timeout: Millis, signal: Abo
   let shown = '';
   while (io.clock.monotonic() - startedAt < timeout + longest) {
     await sleep(io.clock, LOOK_MS, signal);
-    // The node leaves anyway if this fails, for example because a container has just been removed.
+    // Ignore errors, such as for a container that has just been removed: the node leaves anyway.
     const tasks = await runningTasks(app, signal).catch(() => []);
     const line = lineAbout(tasks);
     if (tasks.length === 0 || line === shown) continue;
@@ -52,7 +52,7 @@ async function runningTasks({ endpoint, local }: App, signal: AbortSignal): Prom
   const get = async <Answer>(path: string, query: Query = {}): Promise<Answer> =>
     (await json(await engine.stream('GET', path, { query, signal }))) as Answer;
   const { node_id: id } = await unary(local, 'GetStatus', {});
-  const label = id === '' ? NODE_LABEL : `${NODE_LABEL}=${id}`; // a locked manager does not tell its id
+  const label = id === '' ? NODE_LABEL : `${NODE_LABEL}=${id}`; // a locked manager reports no node id
   const containers = await get<{ Id: string }[]>('/containers/json', { filters: { label: [label] } });
   const tasks: StoppingTask[] = [];
   for (const { Id } of containers) {
@@ -64,8 +64,8 @@ async function runningTasks({ endpoint, local }: App, signal: AbortSignal): Prom
 }
 
 interface Inspected {
-  /** With a slash before it. */
+  /** Begins with a slash. */
   Name: string;
-  /** `StopTimeout`: in seconds. */
+  /** `StopTimeout` is in seconds. */
   Config: { Labels: Record<string, string>; StopTimeout?: number };
 }

@@ -1,4 +1,4 @@
-/** swarmd as a service of systemd, which starts it after a reboot, and whenever it ends. */
+/** Runs swarmd as a systemd service, so that systemd starts the daemon after a reboot and whenever it exits. */
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { HelperResult } from '../host/run-program.js';
@@ -9,10 +9,10 @@ import { swarmError } from '../lib/errors.js';
 import { byteEscapes, shellQuote } from '../lib/shell-quote.js';
 import type { Io } from './app.js';
 
-/** What it takes to start and stop a daemon. */
+/** The part of `Io` that is needed to start and stop a daemon. */
 export type DaemonIo = Pick<Io, 'clock' | 'err' | 'onStop' | 'runHelper' | 'swarmd' | 'unitFolder'>;
 
-/** The journal would name the lines after the launcher. */
+/** Without this setting, the journal would label the log lines with the launcher's name. */
 const IDENTIFIER = 'SyslogIdentifier=node';
 const LOG_LINES_SHOWN = 15;
 /**
@@ -21,11 +21,12 @@ const LOG_LINES_SHOWN = 15;
  */
 export const START_MS: Millis = 300_000;
 /**
- * After this time, the command says that it is still waiting. On a slow disk, swarmd needs long to open a large log.
+ * After this time, the command says that it is still waiting. On a slow disk, swarmd takes long to open a large raft
+ * log.
  */
 export const NOTICE_MS: Millis = 15_000;
 
-/** Flags of swarmd that replace its present ones of these names. */
+/** Flags that replace swarmd's current flags of the same names. */
 export type NewFlags = readonly (readonly [flag: string, value: string])[];
 
 export interface Unit {
@@ -47,9 +48,11 @@ export function unitOf(folder: string, stateDir: string, usual: string): Unit {
 }
 
 /**
- * StartLimitIntervalSec: a node that fails for an hour, for example on a full disk, must come back when the disk has
- * room. RequiresMountsFor: if the state has its own disk, the daemon must not find the empty folder below the mount
- * point, and treat this host as a new one.
+ * Two settings need an explanation:
+ * - StartLimitIntervalSec: a node that fails for an hour, for example on a full disk, must come back when the disk has
+ *   room.
+ * - RequiresMountsFor: if the state has its own disk, the daemon must not find the empty folder below the mount point,
+ *   and treat this host as new.
  */
 export function unitText(command: readonly string[]): string {
   const at = command.indexOf('--state-dir');
@@ -80,27 +83,30 @@ WantedBy=multi-user.target
 
 /** systemd replaces variables in the arguments of a command, but not in the path of its program. */
 function inUnit(command: readonly string[]): string {
-  // env would take a path with "=" for a variable.
+  // The launcher, env(1), would take a path with "=" for a variable assignment.
   const words = command[0]?.includes('=') ? command : [SERVICE_LAUNCHER, ...command];
   return words.map((word, at) => (at === 0 ? quoted(word) : argument(word))).join(' ');
 }
 
-/** Quotes an argument of a command. There, systemd also replaces $, and reads escapes such as `\x0a`. */
+/** Quotes an argument of ExecStart, where systemd also expands $, and reads escapes such as `\x0a`. */
 const argument = (word: string): string => quoted(word.replaceAll('$', '$$$$')).replace(/[^\P{Cc}\t]/gu, byteEscapes);
 
-/** Quotes a word without line breaks for any setting: systemd replaces %, and splits words at spaces. */
+/** Quotes a word without line breaks for any setting: systemd expands %, and splits words at spaces. */
 function quoted(word: string): string {
   const literal = word.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('%', '%%');
   return /^[\w./:,=@%$+-]+$/.test(literal) ? literal : `"${literal}"`;
 }
 
 /**
- * RequiresMountsFor has no escape for a line break. So it gets the last folder above one, and
- * waits for the mounts down to there.
+ * RequiresMountsFor cannot escape a line break. So it gets the deepest ancestor of `path` that contains no line break,
+ * and waits for the mounts down to that folder.
  */
 const aboveLineBreak = (path: string): string => (/[\n\r]/.test(path) ? aboveLineBreak(dirname(path)) : path);
 
-/** Writes the unit, unless the user has written one, and starts it now and at each boot. Throws DAEMON_FAILED. */
+/**
+ * Writes the unit file, unless the user has written their own, and starts the unit now and at each boot. Throws
+ * DAEMON_FAILED.
+ */
 export async function startService(io: DaemonIo, unit: Unit, command: readonly string[]): Promise<void> {
   if (isOurs(unit.path) !== false) writeFileSync(unit.path, unitText(command), { mode: 0o644 });
   await systemctl(io, unit, ['daemon-reload']);
@@ -109,9 +115,9 @@ export async function startService(io: DaemonIo, unit: Unit, command: readonly s
 }
 
 /**
- * Lets the unit start `command`, with its old flags except for `changed`, and restarts it. The programs may have moved since the unit was
- * written: version managers install each version of Node.js into its own folder, so the unit names an old version, or
- * one that is gone.
+ * Rewrites the unit to start `command`, with the old flags except for `changed`, and restarts the unit. The program
+ * paths may be outdated: version managers install each version of Node.js into its own folder, so the unit may name an
+ * old or removed version.
  */
 export async function restartService(
   io: DaemonIo,
@@ -133,8 +139,8 @@ export async function restartService(
 }
 
 /**
- * Returns how often systemd has started the daemon again. Only a rise means that it ends: after a version that kept
- * ending, `systemctl restart` may leave the count as it is.
+ * Returns how often systemd has restarted the daemon. Only an increase means that the daemon is crashing: after a
+ * version that kept crashing, `systemctl restart` may not reset the count.
  */
 export async function restartsOf(io: DaemonIo, { name }: Unit): Promise<number> {
   const { output } = await io.runHelper('systemctl', ['show', '--property=NRestarts', '--value', name], '');
@@ -147,7 +153,6 @@ export const logCommand = ({ name }: Unit): string => `journalctl --unit ${shell
 export const journalOf = (io: DaemonIo, { name }: Unit, lines: number): Promise<HelperResult> =>
   io.runHelper('journalctl', ['--unit', name, '--output', 'cat', '--no-pager', '--lines', String(lines)], '');
 
-/** Returns the last lines of the daemon's log. */
 export async function lastWords(io: DaemonIo, unit: Unit): Promise<string> {
   const { output } = await journalOf(io, unit, LOG_LINES_SHOWN);
   return output.trimEnd();
@@ -163,7 +168,7 @@ export async function withdrawService(io: DaemonIo, { name, path }: Unit): Promi
   await io.runHelper('systemctl', ['daemon-reload'], '');
 }
 
-/** Returns the unit that starts the daemon at this socket, if we wrote it. */
+/** Returns the unit that starts the daemon at the socket `host`, if `swarm` has written that unit. */
 export function serviceAt(folder: string, host: string): Unit | undefined {
   for (const file of readdirSync(folder)) {
     const path = join(folder, file);
@@ -175,7 +180,7 @@ export function serviceAt(folder: string, host: string): Unit | undefined {
   return undefined;
 }
 
-/** Returns the main file of the swarmd that a unit starts, and its state directory. */
+/** Returns the main script and the state directory of the swarmd that a unit starts. */
 export function pathsOf({ path }: Unit): { program: string | undefined; stateDir: string | undefined } {
   const words = wordsOf(path).map((word) => word.replace(/^"(.*)"$/, '$1').replace(/\\(["\\])|([%$])\2/g, '$1$2'));
   return {
@@ -184,10 +189,10 @@ export function pathsOf({ path }: Unit): { program: string | undefined; stateDir
   };
 }
 
-/** Returns the words of a unit, with their quotes. */
+/** Splits a unit file into words, keeping their quotes. */
 const wordsOf = (path: string): string[] => readFileSync(path, 'utf8').match(/(?:"(?:\\.|[^"\\\n])*"|\S)+/g) ?? [];
 
-/** Returns undefined if the unit does not exist. */
+/** Whether `swarm` has written the unit file. Returns undefined if the file does not exist. */
 function isOurs(path: string): boolean | undefined {
   try {
     return readFileSync(path, 'utf8').startsWith(UNIT_MARK);

@@ -1,4 +1,4 @@
-/** The streams of this process, for a program in a container that uses them as if it ran here. */
+/** The standard streams of this process, to be attached to a program in a container as if it ran locally. */
 import type { Readable, Writable } from 'node:stream';
 import type { Cancel } from '../lib/clock.js';
 
@@ -12,12 +12,12 @@ export interface Terminal {
   input: Readable;
   output: Writable;
   errors: Writable;
-  /** Whether a user types the input. */
+  /** Whether stdin is a terminal. */
   isTyped: boolean;
   /** Returns undefined if the output is not a terminal. */
   size(): Size | undefined;
   onResize(listener: () => void): Cancel;
-  /** Passes on each key when it is pressed, even Ctrl-C, until cancelled. */
+  /** Delivers each key as it is pressed, even Ctrl-C, until the returned function is called. */
   raw(): Cancel;
 }
 

@@ -1,4 +1,6 @@
-/** Words on a shell's command line, while the user still types them. Pure. */
+/**
+ * Pure functions for shell completion: unquote a word that the user is still typing, and quote a suggestion for bash.
+ */
 
 export interface TypedWord {
   /** The word without its quotes and backslashes. */
@@ -23,9 +25,9 @@ export function readTyped(typed: string): TypedWord {
 }
 
 /**
- * Returns what bash must insert to complete `typed` to `word`. Unlike zsh and fish, it inserts a suggestion as it is.
- * After an open quote, it replaces only what follows the quote, and adds or drops quotes at the ends by its own rules.
- * So there is no suggestion for a word that would need an escape there.
+ * Returns what bash must insert to complete the typed word to `word`. Unlike zsh and fish, bash inserts a suggestion
+ * without escaping it. After an open quote, bash replaces only what follows the quote, and adds or drops quotes at the
+ * ends by its own rules. So this returns undefined for a word that would need an escape there.
  */
 export function forBash(word: string, { open }: TypedWord): string | undefined {
   if (!open) return word.replace(/[^\w./+\P{ASCII}-]/gu, '\\$&');

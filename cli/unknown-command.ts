@@ -1,8 +1,12 @@
+/**
+ * Adds "Did you mean …?" to the error for an unknown command. A verb is a command, such as `ls`, and a noun is a group
+ * of commands, such as `service`.
+ */
 import { nearest } from '../lib/suggestion.js';
 import { nouns } from './registry.js';
 import type { Noun, Verb } from './verb.js';
 
-/** The groups of commands, also those within a group, with all the words before their verbs as `name`. */
+/** All groups of commands, including nested groups. `name` is the full prefix, such as "volume target". */
 const GROUPS: readonly Noun[] = nouns.flatMap((noun) => [
   noun,
   ...(noun.nouns ?? []).map((inner) => ({ ...inner, name: `${noun.name} ${inner.name}` })),
@@ -23,15 +27,15 @@ export const SAID_HERE: ReadonlyMap<string, string> = new Map([
   ['task ps', 'swarm service ps SERVICE'],
 ]);
 
-/** Docker's commands for what the engine of a node keeps. Swarm has none of its own for them. */
+/** Docker commands for objects in a node's engine, which `swarm` has no equivalent for. */
 const DOCKERS: Readonly<Record<string, readonly string[]>> = {
   image: ['build', 'history', 'inspect', 'load', 'ls', 'pull', 'rm', 'save', 'tag'],
   volume: ['create', 'prune'],
 };
 
 /**
- * `refusal`: commander's message. If it is about an unknown command, this adds the command that the user probably
- * means. `group`: the noun before that command, if there is one.
+ * If commander's error `message` is about an unknown command, adds the command that the user probably means. `group` is
+ * the noun before that command, if any.
  */
 export function withAdvice(refusal: string, group: string | undefined): string {
   const [, word] = /unknown command '([a-z-]+)'/.exec(refusal) ?? [];
@@ -39,13 +43,13 @@ export function withAdvice(refusal: string, group: string | undefined): string {
   const noun = GROUPS.find(({ name }) => name.split(' ').at(-1) === group);
   const said = SAID_HERE.get(`${group} ${word}`) ?? SAID_HERE.get(word);
   const advice = said !== undefined ? question([said]) : noun ? adviceIn(noun, word) : question(placesOf(word));
-  // without commander's own suggestion, a word that only looks similar
+  // Drop commander's own suggestion, which is only a word that looks similar.
   return advice === '' ? refusal : `${refusal.split('\n')[0]}\n${advice}\n`;
 }
 
 /**
- * Suggests a command of the user's own group, or the only one of that name in the others. If several have it, such as
- * "rm", each of them would change something else.
+ * Suggests a command in the group that the user typed, or else the only command of that name in another group. If
+ * several groups have the name, such as "rm", suggests none of them, since each would change something different.
  */
 function adviceIn({ name: noun, verbs: ownVerbs, nouns: groups = [] }: Noun, word: string): string {
   const verbs = [...ownVerbs, ...groups];

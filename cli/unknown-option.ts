@@ -1,7 +1,8 @@
+/** Adds "Did you mean …?" to commander's errors for unknown options and misplaced stack files. */
 import type { Command } from 'commander';
 
 const MOUNT = '--mount type=volume,source=NAME,target=PATH, or type=bind for a folder of the node';
-/** Options that people know from `docker run` and `docker compose`, and ours that do the same. */
+/** Options that people know from `docker run` and `docker compose`, and their equivalents in `swarm`. */
 export const KNOWN_AS: Readonly<Record<string, string>> = {
   '--add-host': '--host',
   '--cpus': '--limit-cpu',
@@ -22,7 +23,10 @@ export const KNOWN_AS: Readonly<Record<string, string>> = {
   '-v': MOUNT,
 };
 
-/** `refusal`: commander's message. If it is about too many arguments, and some are stack files, this adds `-c`. */
+/**
+ * If commander's error `message` is about too many arguments, and some arguments are stack files, suggests passing
+ * these with `-c`.
+ */
 export function withFileOption(refusal: string, command: Command | undefined): string {
   const [file] = command?.options.filter(({ long }) => long === '--compose-file') ?? [];
   const typed = command?.args ?? [];
@@ -37,8 +41,8 @@ export function withFileOption(refusal: string, command: Command | undefined): s
 }
 
 /**
- * `refusal`: commander's message. If it is about an unknown option, this adds the one that the user probably means. An
- * update has `--env-add` in place of `--env`, where commander would suggest `--env-rm`.
+ * If commander's error `message` is about an unknown option, adds the option that the user probably means. For example,
+ * `service update` has `--env-add` instead of `--env`, where commander would suggest `--env-rm`.
  */
 export function withOption(refusal: string, command: Command | undefined): string {
   const [, typed] = /unknown option '(--?[a-z][a-z-]*)/.exec(refusal) ?? [];

@@ -1,9 +1,10 @@
 /**
- * A connection to a port in a container. Engines do not offer this, so the node opens it itself (agent/server/port.ts).
+ * The last path segment of a port-forward request. Engines do not offer port forwarding, so the node connects to the
+ * container's port itself (agent/server/port.ts).
  */
 export const PORT = 'port';
 
-/** Requests by which users work in a container, with their names in events and logs. */
+/** The container requests that are audited, by method and path suffix, with their names in events and logs. */
 export const AUDITED_CALLS: Readonly<Record<string, string>> = {
   'POST exec': 'exec',
   'POST attach': 'attach',

@@ -1,6 +1,6 @@
 /**
- * The HTTP client for all our own requests to container engines. Callers choose the requests and interpret the answers.
- * Existing clients depend on an SSH client with native code, so we use our own.
+ * The HTTP client for all our own requests to container engines. Callers build the requests and interpret the
+ * responses. Existing Docker clients depend on an SSH library with native code, so we use our own.
  */
 import { Agent, request, type ClientRequest, type IncomingMessage, type RequestOptions } from 'node:http';
 import { finished, type Duplex, type Readable } from 'node:stream';
@@ -10,10 +10,13 @@ import { CODE_HEADER, messageOf, swarmError, SwarmError } from '../lib/errors.js
 import { limits } from '../lib/limits.js';
 import { replyTo } from './http/reply.js';
 
-/** An engine quotes the options of a failed mount, and the errors of tasks reach alerts. CIFS doubles a comma. */
+/**
+ * Passwords to redact: an engine quotes the options of a failed mount, and task errors end up in alerts. CIFS escapes a
+ * comma by doubling it.
+ */
 const MOUNT_PASSWORD = /\b(pass(?:word2?)?|secret)=(?:,,|(?!: )[^,])+/g;
 
-/** An unsuccessful answer, with the engine's message. */
+/** An error response, with the engine's message. */
 export class EngineFailure extends Error {
   readonly statusCode: number;
   /** The ErrorCode, if a swarmd answered instead of the engine. */
@@ -25,7 +28,7 @@ export class EngineFailure extends Error {
   }
 }
 
-/** The engine accepted the request, but was silent for too long. */
+/** The engine accepted the request, but sent nothing within the idle timeout. */
 export class EngineSilence extends Error {}
 
 /**
@@ -37,33 +40,33 @@ export interface CallOptions {
   query?: Query;
   /** A Buffer is sent as it is, anything else as JSON. */
   body?: object | undefined;
-  /** Sent while it is read, instead of `body`. */
+  /** A streamed request body, instead of `body`. */
   upload?: Readable;
   headers?: Readonly<Record<string, string>>;
-  /** Aborts the request, or the rest of its answer. */
+  /** Aborts the request, or the rest of its response. */
   signal?: AbortSignal | undefined;
-  /** For a request on behalf of a client of the Docker API: the version that it names. */
+  /** The minor API version to use, such as the one that a client of the Docker API has requested. */
   asked?: number | undefined;
 }
 
-/** An answer as the engine sent it. */
+/** A complete response, as the engine sent it. */
 export interface EngineReply {
   status: number;
   rawHeaders: string[];
   bytes: Buffer;
 }
 
-/** The API version for requests to an engine. version-choice.ts chooses it. */
+/** Selects the API version for requests to an engine. Implemented in version-choice.ts. */
 export interface ApiVersion {
   /** Returns the prefix of request paths, or "" without a version. */
   prefix(asked?: number): Promise<string>;
-  /** Returns true if the refused request may succeed with another version. That version is then used from now on. */
+  /** Returns true if the failed request may succeed with another version. That version is then used from now on. */
   correct(refusal: unknown): boolean;
 }
 
 /**
- * Rejects with ENGINE_UNREACHABLE while no request may be sent to an engine. If systemd listens at its socket, a
- * connection would wait for an engine that is stopping, and would start one that was stopped on purpose.
+ * Rejects with ENGINE_UNREACHABLE while no request may be sent to an engine. With systemd's socket activation, a
+ * connection would wait for an engine that is stopping, and would start an engine that was stopped on purpose.
  */
 export type EngineGuard = () => Promise<void>;
 
@@ -73,26 +76,26 @@ export interface Transport {
   addr: string;
   /** Options of every request. */
   target: RequestOptions;
-  /** Opens and keeps the connections. */
+  /** The connection pool. */
   agent: Agent;
 }
 
 export interface ClientOptions {
-  /** The longest silence of the engine. */
+  /** Idle timeout: how long the engine may send nothing. */
   timeout?: Millis;
-  /** Default: requests name no version. */
+  /** Default: request paths have no version prefix. */
   version?: ApiVersion;
-  /** Whether a connection to an address serves several requests. Default: true. */
+  /** Whether connections are reused. Ignored if a transport is given. Default: true. */
   keepAlive?: boolean;
   guard?: EngineGuard | undefined;
 }
 
 /**
- * `get`, `post`, `delete`, `stream` and `upgrade` are for callers that expect success. They throw EngineFailure for a
- * refusal, and pass on errors of the connection.
+ * `get`, `post`, `delete`, `stream` and `upgrade` are for callers that expect success. They throw EngineFailure for an
+ * error response, and rethrow connection errors.
  *
- * `open`, `ask` and `find` are for callers to which a refusal is an answer too, mostly to hand it to a client of the
- * Docker API. They throw ENGINE_UNREACHABLE, or the reason of an aborted signal.
+ * `open`, `fetch` and `find` are for callers that accept any status, mostly to pass it on to a client of the Docker
+ * API. They throw ENGINE_UNREACHABLE, or the reason of an aborted signal.
  */
 export class EngineClient {
   readonly addr: string;
@@ -101,10 +104,10 @@ export class EngineClient {
   readonly #timeout: Millis | undefined;
   readonly #version: ApiVersion | undefined;
 
-  /** `to`: unix:///path, tcp://host:port, or a transport. Throws INVALID_FIELD for other addresses. */
+  /** `endpoint`: unix:///path, tcp://host:port, or a transport. Throws INVALID_FIELD for other addresses. */
   constructor(to: string | Transport, { timeout, version, keepAlive = true, guard }: ClientOptions = {}) {
-    // An agent of its own keeps connections without a timeout. Node's global agent closes idle ones after five seconds.
-    // Node.js 24 then reports the timeout to a request that has just taken the connection, so the engine seems silent.
+    // A dedicated agent keeps connections without a timeout. Node's global agent closes idle connections after five
+    // seconds, and Node.js 24 then reports that timeout to a request that has just taken the connection.
     this.#transport = typeof to === 'string' ? { addr: to, target: targetOf(to), agent: new Agent({ keepAlive }) } : to;
     this.addr = this.#transport.addr;
     this.guard = guard;
@@ -122,18 +125,21 @@ export class EngineClient {
     return this.#json('DELETE', path, { query });
   }
 
-  /** Returns a successful answer to read while it arrives. */
+  /** Returns a successful response as a stream. */
   async stream(method: string, path: string, options: CallOptions = {}): Promise<IncomingMessage> {
     try {
       return await this.#success(method, path, options);
     } catch (error) {
-      // An upload can be read only once.
+      // An upload can be read only once, so it cannot be retried.
       if (this.#version?.correct(error) && !options.upload) return this.#success(method, path, options);
       throw error;
     }
   }
 
-  /** Opens a connection that leaves HTTP, for attach and exec. It includes the first data. */
+  /**
+   * Upgrades a connection to a raw stream, for attach and exec. The stream includes the bytes that have already
+   * arrived.
+   */
   async upgrade(path: string, options: CallOptions = {}): Promise<Duplex> {
     if (this.guard) await this.guard();
     const headers = { ...options.headers, Connection: 'Upgrade', Upgrade: 'tcp' };
@@ -150,7 +156,7 @@ export class EngineClient {
     });
   }
 
-  /** Returns any answer to read while it arrives. Without a signal, it waits for limits.engine_look_ms at most. */
+  /** Returns the response as a stream, whatever its status. Without a signal, times out after limits.engine_look_ms. */
   async open(method: string, path: string, options: CallOptions = {}): Promise<IncomingMessage> {
     const timeout = this.#timeout ?? (options.signal ? undefined : limits.engine_look_ms);
     const isRepeatable = !options.upload && bytesOf(options.body) === undefined;
@@ -161,7 +167,7 @@ export class EngineClient {
     }
   }
 
-  /** Returns any answer, whole. */
+  /** Returns the complete response, whatever its status. */
   async ask(method: string, path: string, options: CallOptions = {}): Promise<EngineReply> {
     const answer = await this.open(method, path, options);
     try {
@@ -171,7 +177,9 @@ export class EngineClient {
     }
   }
 
-  /** Returns the JSON at `path`, or undefined if the engine refuses, mostly because there is no such object. */
+  /**
+   * Returns the JSON at `path`, or undefined unless the status is 200. Usually that means that there is no such object.
+   */
   async find<Answer>(path: string, options: CallOptions = {}): Promise<Answer | undefined> {
     const { status, bytes } = await this.ask('GET', path, options);
     return status === 200 ? (JSON.parse(bytes.toString()) as Answer) : undefined;
@@ -190,11 +198,11 @@ export class EngineClient {
 
   async #json<Answer>(method: string, path: string, options: CallOptions): Promise<Answer> {
     const text = (await buffer(await this.stream(method, path, options))).toString();
-    // Some answers are empty, or a single word like that of a ping.
+    // Some responses are empty, or plain text like that of a ping.
     return (/^\s*[[{]/.test(text) ? JSON.parse(text) : text) as Answer;
   }
 
-  /** Chooses the version, asks the guard, sends the request, and waits until the answer begins. */
+  /** Selects the API version, checks the guard, sends the request, and waits for the response headers. */
   async #send(
     method: string,
     path: string,
@@ -207,7 +215,7 @@ export class EngineClient {
     return (await replyTo(send, isRepeatable, this.guard)).answer;
   }
 
-  /** Sends a request with its body, or while `upload` is read. */
+  /** Starts a request, and writes its `body` or pipes its `upload`. */
   #request(method: string, path: string, options: CallOptions): ClientRequest {
     const { query = {}, body, upload, headers = {}, signal } = options;
     const data = bytesOf(body);
@@ -220,8 +228,8 @@ export class EngineClient {
       ...(signal && { signal }),
     });
     if (upload) {
-      // Also handles an upload that was closed without an end. Otherwise, the unfinished request would keep the
-      // connection open and the process running.
+      // Also handles an upload that was closed prematurely. Otherwise, the unfinished request would keep the connection
+      // open and the process running.
       finished(upload, { writable: false }, (error) => error && call.destroy(error));
       upload.pipe(call);
     } else call.end(data);
@@ -229,18 +237,17 @@ export class EngineClient {
   }
 }
 
-/** Reads an answer to its end. */
 export async function replyOf(answer: IncomingMessage): Promise<EngineReply> {
   return { status: answer.statusCode ?? 0, rawHeaders: answer.rawHeaders, bytes: await buffer(answer) };
 }
 
-/** Returns ENGINE_UNREACHABLE for an error of the connection. A SwarmError, as from a guard or a tunnel, stays. */
+/** Wraps a connection error as ENGINE_UNREACHABLE. A SwarmError, as from a guard or a tunnel, is returned unchanged. */
 export function unreachable(addr: string, error: unknown): SwarmError {
   if (error instanceof SwarmError) return error;
   return swarmError('ENGINE_UNREACHABLE', { addr, detail: messageOf(error) }, { cause: error });
 }
 
-/** Ends the call, or the rest of its answer, with EngineSilence. */
+/** Destroys the request, or its response, with EngineTimeoutError if the connection is idle for `timeout`. */
 function limitSilence(call: ClientRequest, timeout: Millis | undefined): ClientRequest {
   if (timeout === undefined) return call;
   let answer: IncomingMessage | undefined;
@@ -257,8 +264,7 @@ function bytesOf(body: object | undefined): Buffer | undefined {
 }
 
 /**
- * An option for TLS. Without it, Node.js first checks whether the host is an IPv6 address, which takes 10 ms of a
- * command's time.
+ * A TLS option. Without it, Node.js first checks whether the host is an IPv6 address, which costs a CLI command 10 ms.
  */
 export const NO_SERVER_NAME = { servername: '' };
 
@@ -286,7 +292,7 @@ async function failureOf(response: IncomingMessage): Promise<EngineFailure> {
   return new EngineFailure(statusCode, messageIn((await buffer(response)).toString()), code?.toString());
 }
 
-/** Returns the message of an error. Engines send `{"message": "…"}`, but a proxy may send anything. */
+/** Engines send errors as `{"message": "…"}`, but a proxy may send anything. */
 function messageIn(text: string): string {
   try {
     const { message } = JSON.parse(text) as { message?: unknown };

@@ -4,10 +4,9 @@ import type { Duplex } from 'node:stream';
 import type { Millis } from '../lib/clock.js';
 import { NO_SERVER_NAME, type Transport } from './client.js';
 
-/** How long an idle connection is kept. */
 const KEPT: Millis = 10_000;
 
-/** Returns the transport to an engine behind a tunnel, without a name for it. `dial` opens the tunnel. */
+/** Returns the transport to an engine behind a tunnel, without `addr`. `dial` opens the tunnel. */
 export const throughTunnel = (dial: () => Promise<Duplex>, keepAlive = true): Omit<Transport, 'addr'> => ({
   target: { host: 'docker', ...NO_SERVER_NAME },
   agent: new DialingAgent(dial, keepAlive),
@@ -37,7 +36,7 @@ class DialingAgent extends Agent {
   }
 }
 
-/** A tunnel stays open when the other side ends. A request on it would get neither an answer nor an error. */
+/** A tunnel stays half-open when the other side ends it. A request on it would get neither a response nor an error. */
 function closeIdle(this: Duplex): void {
   this.destroy();
 }

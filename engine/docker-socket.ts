@@ -1,10 +1,11 @@
 /**
- * Containers that mount a socket of the Docker API. At Docker's own path, they expect the API of their swarm, as in a
- * Docker Swarm. Here, swarmd serves that API.
+ * Plans how a container that mounts a Docker API socket reaches swarmd. A container that mounts Docker's default socket
+ * expects the swarm's API there, as in Docker Swarm. Here, swarmd serves that API, not the engine.
  *
- * swarmd creates its sockets again at each start, so a mount of an old socket would stop working. Instead, the
- * container gets the folder of the socket, and a link to the socket at the expected path. Where no link can be written,
- * it keeps the mount, and swarmd mounts the current socket over it while the container runs (api/mounted-sockets.ts).
+ * swarmd recreates its sockets at each start, which would break a bind mount of the socket file. Instead, the container
+ * gets the socket's folder, and a symlink to the socket at the expected path. Where no symlink can be written, the
+ * container keeps its mount, and swarmd mounts the current socket over it while the container runs
+ * (api/mounted-sockets.ts).
  */
 import { basename, dirname } from 'node:path';
 import { buffer } from 'node:stream/consumers';
@@ -13,21 +14,20 @@ import { readOnlyBeside } from './address.js';
 import { swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 
-/** Mount points of the folders with swarmd's sockets in containers with links to them. */
+/** Where the folder with swarmd's socket is mounted in containers that get a symlink. */
 const LINKED_FOLDER = '/run/swarm-docker-api';
 /**
- * The same in containers that keep their mounts. It is not below /run, because a tmpfs at /var/run would hide it in
- * images where that is a link to /run.
+ * Where that folder is mounted in containers that keep their mount. It is not below /run, because a tmpfs at /var/run
+ * would hide it in images where /var/run is a symlink to /run.
  */
 const MOUNTED_FOLDER = '/var/lib/swarm-docker-api';
 
-/** On current hosts, /var/run is a link to /run. The same is true in most images. */
+/** On current hosts and in most images, /var/run is a symlink to /run. */
 const FOLDERS = ['/run', '/var/run'];
 const withoutLink = (path: string): string => path.replace(/^\/var\/run\//, '/run/');
 
 export const isDockersSocket = (path: string): boolean => withoutLink(path) === '/run/docker.sock';
 
-/** A mount of a container. */
 export interface Mounted {
   source: string;
   target: string;
@@ -44,18 +44,18 @@ interface Files {
 export interface SocketLink {
   /** Where the container expects a socket. */
   path: string;
-  /** Where it sees swarmd's socket. */
+  /** The symlink's target: the path of swarmd's socket in the container. */
   to: string;
 }
 
 export interface SocketPlan {
-  /** These replace the mounts at their paths. */
+  /** Symlinks that replace the mounts at their paths. */
   links: SocketLink[];
   /** Mounts to add: the folders with the sockets. */
   folders: Mounted[];
 }
 
-/** Returns which of swarmd's sockets a mount with this source stands for. `socket`: the one for all requests. */
+/** Returns which of swarmd's sockets a mount with this source stands for. `mainSocket` is the one with full access. */
 function socketBehind(source: string, socket: string): string | undefined {
   const path = withoutLink(source);
   if (isDockersSocket(path) || path === withoutLink(socket)) return socket;
@@ -63,19 +63,19 @@ function socketBehind(source: string, socket: string): string | undefined {
   return path === withoutLink(readOnly) ? readOnly : undefined;
 }
 
-/** Returns where the container sees one of swarmd's sockets, below this mount point. */
+/** Returns the path of one of swarmd's sockets inside a container, given the mount point of its folder. */
 const seenAt = (folder: string, own: string, socket: string): string =>
   `${folder}${own === socket ? '' : '-read-only'}/${basename(own)}`;
 
-/** Returns the path at which a container that keeps its mount with this source sees swarmd's socket. */
+/** Returns the path of swarmd's current socket inside a container that keeps its mount with this source. */
 export function currentSocket(source: string, socket: string): string | undefined {
   const own = socketBehind(source, socket);
   return own && seenAt(MOUNTED_FOLDER, own, socket);
 }
 
 /**
- * Plans the access to swarmd's sockets. If another mount hides the place for it, the container keeps what it asked for:
- * the socket of the plain engine, or one that ends with the current swarmd. Throws INVALID_FIELD.
+ * Plans the symlinks and folder mounts. If another mount would hide them, the container just keeps the mount that it
+ * asked for: the engine's own socket, or a socket that stops working when swarmd restarts. Throws INVALID_FIELD.
  */
 export function planSockets({ isReadOnly, mounts }: Files, socket: string): SocketPlan {
   const plan: SocketPlan = { links: [], folders: [] };
@@ -108,7 +108,7 @@ function hides(folder: string, path: string): boolean {
   return names.some((name) => path === name || path.startsWith(`${name}/`));
 }
 
-/** Creates an archive with the links, for the root of a container's file system. */
+/** Creates a tar archive with the symlinks, to unpack at the root of a container's file system. */
 export async function linkArchive(links: readonly SocketLink[]): Promise<Buffer> {
   const archive = pack();
   for (const { path, to } of links) archive.entry({ name: path.slice(1), type: 'symlink', linkname: to });

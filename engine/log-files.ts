@@ -1,4 +1,4 @@
-/** The files in which this host's engine keeps the logs of containers. Its API can neither measure nor empty them. */
+/** Measures and empties the container log files of this host's engine. The engine's API can do neither. */
 import { readdir, rm, stat, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { limits } from '../lib/limits.js';
@@ -6,11 +6,14 @@ import type { EngineClient } from './client.js';
 import { SERVICE_NAME_LABEL } from './labels.js';
 import { isOfTask, ownName, type ListedContainer } from './own-containers.js';
 
-/** The only driver whose files grow without end. `local` and the caches of other drivers have limits of their own. */
+/**
+ * The only log driver whose files can grow without limit. `local` and the caches of other drivers have their own
+ * limits.
+ */
 export const JSON_FILE = 'json-file';
 
 export interface LogConfig {
-  /** The driver. "": that of the engine. */
+  /** The log driver. "" means the engine's default. */
   Type: string;
   Config?: Record<string, string> | null;
 }
@@ -19,14 +22,17 @@ export const isUnlimited = ({ Type, Config }: LogConfig): boolean => Type === JS
 
 export interface ContainerLog {
   id: string;
-  /** Undefined: the container is not one of a task. `slot`: such as "web.2", or "web" for a global service. */
+  /** Undefined if the container belongs to no task. `slot`: such as "web.2", or "web" for a global service. */
   task: { service: string; slot: string } | undefined;
   isRunning: boolean;
   files: string[];
   bytes: number;
 }
 
-/** Those of the drivers `json-file` and `local`, and the cache of others. A number at the end marks an earlier part. */
+/**
+ * Matches the files of the drivers `json-file` and `local`, and the cache of other drivers. Rotated files end in a
+ * number.
+ */
 const LOG_FILE = /^(\w+-json|container|container-cached)\.log(\.\d+(\.gz)?)?$/;
 const isPresentPart = (path: string): boolean => path.endsWith('.log');
 
@@ -56,7 +62,7 @@ export async function containerLogs(engine: Pick<EngineClient, 'get'>, root: str
   return logs;
 }
 
-/** Returns what the files take on the disk. */
+/** Returns the bytes that the files occupy on the disk. */
 export async function bytesOf(files: readonly string[]): Promise<number> {
   let bytes = 0;
   for (const file of files) bytes += 512 * ((await stat(file).catch(unlessMissing))?.blocks ?? 0);
@@ -68,18 +74,18 @@ export async function hasUnlimitedLog(engine: Pick<EngineClient, 'find'>, id: st
   return isUnlimited(found?.HostConfig.LogConfig ?? { Type: '' });
 }
 
-/** A request of swarmd's Docker API, which engines do not have. The parameter `service` may be repeated. */
+/** An endpoint that swarmd adds to the Docker API. Its parameter `service` may be repeated. */
 export const CLEAR_LOGS = '/logs/clear';
 
 export interface ClearedLogs {
   SpaceReclaimed: number;
   /** The services that had containers here. */
   Services: string[];
-  /** Those of them with a running task whose log has no limit. */
+  /** The subset of `Services` with a running task whose log has no size limit. */
   Unlimited: string[];
 }
 
-/** Empties the logs of tasks, by default of all services. This takes no space, and the tasks keep running. */
+/** Empties the task logs of these services, or of all if the list is empty. Needs no free space. Tasks keep running. */
 export async function clearLogs(
   engine: Pick<EngineClient, 'get' | 'find'>,
   services: readonly string[],
@@ -100,9 +106,10 @@ export async function clearLogs(
 /** Returns the bytes that have become free. */
 async function clearPart(file: string, { mayRotate }: { mayRotate: boolean }): Promise<number> {
   const bytes = await bytesOf([file]);
-  // After a rotation, the engine writes on at its old offset, and cannot read past the hole. That is worth some space.
+  // Once a log has rotated, the engine keeps writing at its old offset after a truncation, and cannot read past the
+  // hole. So a small current file is left alone.
   if (isPresentPart(file) && mayRotate && bytes <= limits.log_part_kept_bytes) return 0;
-  // A removal alone frees nothing while the engine writes the file, or holds it open for a reader.
+  // Truncate first: unlinking frees nothing while the engine writes the file, or holds it open for a reader.
   await truncate(file).catch(unlessMissing);
   if (!isPresentPart(file)) await rm(file, { force: true });
   return bytes;

@@ -1,14 +1,16 @@
 /**
- * Translates between two views of a network. The engine has the cluster's networks as bridges. Clients of the Docker
- * API see overlays with the cluster's ids.
+ * Translates between two views of a network. In the engine, each network of the cluster is a bridge. Clients of the
+ * Docker API must see it as an overlay network with the cluster's id and name.
  */
 import type { EngineClient } from './client.js';
 import { NETWORK_LABEL, NODE_LABEL, TASK_LABEL } from './labels.js';
 
 /**
- * The engine's name for the routing mesh's network, whatever users call it. An extension adds a dot and its own name.
- * The engine sends a container's default route through the network whose name sorts first, and answers to clients
- * outside must use that route. So this name sorts before those of all other networks, which keep their users' names.
+ * The engine's name for the ingress network of the routing mesh, whatever users call it. An extension (a network that
+ * adds addresses to it) appends a dot and its own name.
+ *
+ * The engine sends a container's default route through the network whose name sorts first, and replies to external
+ * clients must use the ingress network. So this name sorts before all other networks, which keep their users' names.
  */
 export const INGRESS_AT_ENGINE = '0-swarm-ingress';
 const INGRESS = 'ingress';
@@ -22,21 +24,21 @@ export interface EngineNetwork {
   [field: string]: unknown;
 }
 
-/** A network of the engine that stands for one of the cluster's. */
+/** A bridge in the engine that implements a network of the cluster. */
 export interface Overlay {
   engineId: string;
   engineName: string;
   /** Id and name in the cluster. */
   id: string;
   name: string;
-  /** Whether containers that are run by hand may join the network. */
+  /** Whether standalone containers may join the network. */
   isAttachable: boolean;
 }
 
 /** The networks in this host's engine. */
 export interface NetworksHere {
   overlays: Overlay[];
-  /** Networks that belong to the engine alone. */
+  /** Networks that exist only in the engine. */
   own: EngineNetwork[];
 }
 
@@ -50,7 +52,7 @@ export interface EngineContainer {
 
 export class Overlays {
   readonly #engine: EngineClient;
-  /** By the engine's id. Engines never use an id twice, so entries stay valid. */
+  /** A cache. Engines never reuse an id, so entries stay valid. The value is undefined for other networks. */
   #known = new Map<string, Overlay | undefined>();
 
   constructor(engine: EngineClient) {
@@ -62,7 +64,6 @@ export class Overlays {
     return { overlays: all.flatMap((one) => overlayOf(one) ?? []), own: all.filter((one) => !overlayOf(one)) };
   }
 
-  /** Returns the overlay that has this id in the engine. */
   async ofEngine(engineId: string): Promise<Overlay | undefined> {
     await this.#learn([engineId]);
     return this.#known.get(engineId);
@@ -112,7 +113,7 @@ export class Overlays {
 export function overlayOf({ Id: engineId, Name, Labels, IPAM }: EngineNetwork): Overlay | undefined {
   const id = Labels?.[NETWORK_LABEL];
   if (id === undefined) return undefined;
-  // If containers cannot join, the engine's only address is that of the gateway.
+  // In a network that is not attachable, the engine's IP range contains only the gateway.
   const isAttachable = (IPAM?.Config ?? []).some(
     ({ Gateway = '', IPRange = '' }) => IPRange !== '' && !IPRange.includes(':') && IPRange !== `${Gateway}/32`,
   );
@@ -124,7 +125,7 @@ function clusterNameOf(engineName: string): string {
   return engineName.slice(`${INGRESS_AT_ENGINE}.`.length) || INGRESS;
 }
 
-/** Returns the network that a client means by a full id, a name, or the beginning of an id. */
+/** Returns the network that a client means by a full id, a name, or an id prefix. */
 export function findNetwork<Network>(
   networks: readonly Network[],
   ref: string,
@@ -136,7 +137,10 @@ export function findNetwork<Network>(
   );
 }
 
-/** Returns the network as a worker shows it. A worker only knows its own engine. */
+/**
+ * Shows a bridge as an overlay, using only the engine's data. This is for workers, which do not know the cluster's
+ * state.
+ */
 export function asOverlay(network: EngineNetwork): EngineNetwork {
   const overlay = overlayOf(network);
   if (!overlay) return network;

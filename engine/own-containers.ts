@@ -1,6 +1,7 @@
 /**
- * Tells the containers that a node has created from all others. A label proves nothing, since a container also has those
- * of its image. But no image sets a name, and the names of tasks, which users choose in part, have a form of their own.
+ * Recognizes the containers that this node has created: those of tasks, and helper containers. A label proves nothing,
+ * since a container inherits the labels of its image. So this goes by the name, which no image can set. Users choose a
+ * part of a task's name, but its pattern differs from those of the helpers.
  */
 import { newId } from '../lib/id.js';
 import type { Random } from '../lib/random.js';
@@ -12,12 +13,12 @@ export type AnyContainer =
   | { name: string; labels: Readonly<Record<string, string>> }
   | { Names: readonly string[] | null; Labels: Readonly<Record<string, string>> | null };
 
-/** Shows the engine's options for logs and ulimits. */
+/** A helper container that reveals the engine's default log options and ulimits. */
 export const LOG_PROBE = 'swarm-log-probe';
 
 const HELPERS = {
   probe: new RegExp(`^${LOG_PROBE}$`),
-  /** Holds a volume during a copy. When that is complete, it is named after the copy's volume. */
+  /** Mounts a volume during a copy. When the copy is complete, the container is renamed after the copy's volume. */
   placeholder: /^(swarm-placeholder|copy)-[0-9a-z]{25}(-complete)?$/,
   restic: /^swarm-restic-\w+-\w+$/,
   loader: /^swarm-load-\w+$/,
@@ -27,7 +28,9 @@ const HELPERS = {
 export type OwnKind = 'task' | keyof typeof HELPERS;
 type NeverStarted = 'placeholder';
 
-/** Of such a container, only the labels that its kind sets itself are true. */
+/**
+ * Returns undefined for a foreign container. Even on our containers, trust only the labels that this kind sets itself.
+ */
 export function ownKindOf(container: AnyContainer): OwnKind | undefined {
   const [name, labels] =
     'name' in container ? [container.name, container.labels] : [ownName(container.Names), container.Labels];
@@ -40,7 +43,7 @@ export const isOfTask = (container: AnyContainer): boolean => ownKindOf(containe
 
 export const newName = (kind: NeverStarted, random: Random): string => `swarm-${kind}-${newId(random)}`;
 
-/** The engine also lists the names under which linked containers know it, such as "/web/db". */
+/** The engine also lists the aliases under which linked containers know a container, such as "/web/db". */
 export const ownName = (names: readonly string[] | null): string =>
   names?.find((name) => name.lastIndexOf('/') === 0)?.slice(1) ?? '';
 
@@ -54,8 +57,8 @@ export interface ListedContainer {
 }
 
 /**
- * Whether it is our container of this kind, which has this label. Versions before 0.10.0 gave these no names. Such a one
- * counts if it has never run, and its image is there to show that the label is not the image's.
+ * Whether this is our container of this kind, with this label. Versions before 0.10.0 did not name these containers. An
+ * unnamed container counts as ours if it has never run, and its image still exists and does not set the label itself.
  */
 export async function isOwn(
   engine: Pick<EngineClient, 'find'>,

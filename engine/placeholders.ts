@@ -1,9 +1,11 @@
-/** Containers that never start, for functions that engines only offer for containers. */
+/**
+ * Placeholders are containers that never start. They give access to features that engines offer only for containers.
+ */
 import { swarmError } from '../lib/errors.js';
 import type { CallOptions, EngineClient } from './client.js';
 
 export interface Placeholder {
-  /** See own-containers.ts. */
+  /** The name by which own-containers.ts recognizes the container as ours. */
   name: string;
   Image: string;
   HostConfig?: object;

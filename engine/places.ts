@@ -1,9 +1,9 @@
-/** How a client of swarmd's Docker API works in the container of a task, on any node. */
+/** Helpers for clients of swarmd's Docker API that work in a task's container on any node, as `swarm exec` does. */
 import { unescape } from 'node:querystring';
 import { swarmError } from '../lib/errors.js';
 import { EngineFailure } from './client.js';
 
-/** The place of a task's container. */
+/** Where a task's container runs. */
 export interface Place {
   /** The container's id. */
   id: string;
@@ -12,14 +12,17 @@ export interface Place {
   taskId: string;
   nodeId: string;
   node: string;
-  /** Why users may not work in the container. Missing if they may, or if the daemon is too old to say. */
+  /** Why users may not access the container. Missing if they may, or if the daemon is too old to report it. */
   closed?: string;
 }
 
 /** `name`: the node's name, if the request is for the whole node. */
 export type Spot = Pick<Place, 'id' | 'nodeId'> & { node?: string; name?: string };
 
-/** Absolute paths, such as `/exec/…`, belong to the engine, and relative ones to the container. */
+/**
+ * Returns the API path for a request to the container's node. An absolute `path`, such as `/exec/…`, addresses the
+ * engine, and a relative one the container.
+ */
 export const pathOf = ({ nodeId, id }: Spot, path: string): string =>
   `/node/${nodeId}${path.startsWith('/') ? path : `/containers/${id}/${path}`}`;
 
@@ -33,13 +36,16 @@ export function userIn(headers: Readonly<Record<string, string | string[] | unde
   return user === undefined ? undefined : unescape(String(user));
 }
 
-/** The answer to GET /exec/{id}/json. */
+/** The response to GET /exec/{id}/json. */
 export interface ExecState {
   Running: boolean;
   ExitCode: number | null;
 }
 
-/** For a command whose stream has ended, which a broken connection also looks like. Throws CONNECTION_LOST. */
+/**
+ * Returns the exit code of an exec whose stream has ended. A broken connection ends the stream too, so this throws
+ * CONNECTION_LOST unless the engine confirms the exit.
+ */
 export async function exitCodeOf({ task, node }: Place, asked: Promise<ExecState>): Promise<number> {
   const lost = (what: string, cause?: unknown): Error => swarmError('CONNECTION_LOST', { task, node, what }, { cause });
   const state = await asked.catch((error: unknown) => {

@@ -1,11 +1,11 @@
-/** Reads the engine's answer to GET /containers/{id}/stats. */
+/** Parses the engine's response to GET /containers/{id}/stats. */
 
 interface Cpu {
   cpu_usage: { total_usage: number; percpu_usage?: number[] | null };
   system_cpu_usage?: number;
   online_cpus?: number;
 }
-/** For a container that has ended, its numbers are 0 or missing. */
+/** For a container that has exited, the numbers are 0 or missing. */
 export interface StatsAnswer {
   cpu_stats: Cpu;
   precpu_stats: Cpu;
@@ -15,10 +15,10 @@ export interface StatsAnswer {
   pids_stats: { current?: number };
 }
 
-/** The query for one answer at once, without `precpu_stats`. Engines before 23.0.8 still take a second. */
+/** Requests a single immediate sample, without `precpu_stats`. Engines before 23.0.8 still take a second. */
 export const ONE_SHOT = { stream: false, 'one-shot': true };
 
-/** Seconds of processor time and bytes since the container's start, and its present memory. */
+/** CPU seconds and network and disk bytes since the container's start, and its current memory usage. */
 export type ContainerTotals = Partial<Record<'cpu' | 'memory' | 'received' | 'sent' | 'read' | 'written', number>>;
 
 /** Leaves out what the engine does not know, such as the traffic of a container in the host's network. */

@@ -1,4 +1,4 @@
-/** Computes what a container uses from two readings of its engine, as `docker stats` does. */
+/** Computes a container's resource usage from the two samples in a stats response, as `docker stats` does. */
 import { totalsOf, type StatsAnswer } from './stats.js';
 
 export interface Usage {

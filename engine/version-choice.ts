@@ -1,4 +1,6 @@
-/** Chooses the API version of each request to an engine: the one that is wanted, or the nearest that it supports. */
+/**
+ * Chooses the API version of each request to an engine: the requested version, or the nearest that the engine supports.
+ */
 import type { Clock, Millis } from '../lib/clock.js';
 import { messageOf } from '../lib/errors.js';
 import { unreachable, type ApiVersion, type EngineClient } from './client.js';
@@ -10,18 +12,18 @@ interface VersionRange {
 }
 
 interface Options {
-  /** Asks which versions the engine supports. Resolves to undefined if it does not say: requests then name none. */
+  /** Fetches the versions that the engine supports. Undefined if it does not report them: paths then get no prefix. */
   ask: () => Promise<VersionRange | undefined>;
-  /** The version for requests that ask for none. Default: they name none, and get the engine's newest. */
+  /** The version for requests that specify none. Default: no prefix, so the engine uses its newest version. */
   wanted?: number;
-  /** With a clock, the engine is asked again from time to time. Otherwise only after `forget`. */
+  /** With a clock, the cached range expires after CACHE_TTL. Otherwise it is refetched only after `invalidate`. */
   clock?: Clock;
 }
 
-/** How long an engine's answer counts, since it may restart as another version. */
+/** How long the supported range is cached. The engine may restart as another version. */
 const FRESH: Millis = 10_000;
 
-/** An engine's refusal of a version. It names the nearest one that the engine supports. */
+/** An engine's error for an unsupported version. It names the nearest supported version. */
 const VERSION_REFUSAL = /client version \S+ is too (?:old|new)\. (?:Min|Max)imum supported API version is (\d+\.\d+)/;
 
 export class VersionChoice implements ApiVersion {
@@ -34,11 +36,11 @@ export class VersionChoice implements ApiVersion {
     this.#options = options;
   }
 
-  /** For the agent, which runs tasks. `plain`: a client of the engine that names no version. */
+  /** For the agent, which runs tasks. */
   static forTasks(plain: EngineClient): VersionChoice {
     return new VersionChoice({ ask: () => rangeByPing(plain), wanted: NEWEST_FOR_TASKS });
   }
-  /** For clients of the Docker API, each of which asks for its own version. `plain`: as above. */
+  /** For clients of the Docker API, each of which requests its own version. */
   static forClients(plain: EngineClient, clock: Clock): VersionChoice {
     return new VersionChoice({ ask: () => rangeByVersion(plain), clock });
   }
@@ -68,7 +70,7 @@ export class VersionChoice implements ApiVersion {
   async newest(): Promise<number> {
     return (await this.#supported())?.newest ?? NEWEST;
   }
-  /** The same at the engine's last answer, for callers that cannot wait. */
+  /** The newest supported version as last fetched, for callers that cannot wait. */
   get lastNewest(): number | undefined {
     return this.#lastNewest;
   }
@@ -90,7 +92,9 @@ export class VersionChoice implements ApiVersion {
   }
 }
 
-/** A ping is the cheapest request, but does not tell the oldest version. The engine's refusal does, in `correct`. */
+/**
+ * A ping is the cheapest request, but does not report the oldest version. `adjustAfterError` learns that from an error.
+ */
 async function rangeByPing(engine: EngineClient): Promise<VersionRange | undefined> {
   const answer = await engine.stream('GET', '/_ping');
   answer.on('error', () => undefined).resume(); // only the headers matter
@@ -98,9 +102,9 @@ async function rangeByPing(engine: EngineClient): Promise<VersionRange | undefin
   return newest === undefined ? undefined : { oldest: OLDEST, newest };
 }
 
-/** A forwarded request cannot be repeated after a refusal, so both ends of the range must be known before. */
+/** A forwarded request cannot be retried after a version error, so both ends of the range must be known in advance. */
 async function rangeByVersion(engine: EngineClient): Promise<VersionRange> {
-  const fail = (error: unknown) => Promise.reject(unreachable(engine.addr, error)); // also an answer that is no JSON
+  const fail = (error: unknown) => Promise.reject(unreachable(engine.addr, error)); // also if the body is not JSON
   const { ApiVersion, MinAPIVersion } = (await engine.find<Record<string, string>>('/version').catch(fail)) ?? {};
   return { oldest: minorOf(MinAPIVersion) ?? OLDEST, newest: Math.min(minorOf(ApiVersion) ?? NEWEST, NEWEST) };
 }

@@ -1,11 +1,11 @@
-/** Versions of the Docker Engine API. All are 1.x, so the second number is enough. */
+/** Versions of the Docker Engine API. All are 1.x, so a version is represented by its minor number. */
 import { swarmError } from '../lib/errors.js';
 
 /** Clients older than this fail with today's engines in other ways as well. */
 export const OLDEST = 24;
-/** The newest version whose answers are known here. */
+/** The newest version whose responses swarmd knows. */
 export const NEWEST = 57;
-/** The newest version whose answers the agent knows. In later ones, the same request may have another answer. */
+/** The newest version whose responses the agent knows. Later versions may respond differently to the same request. */
 export const NEWEST_FOR_TASKS = 51;
 
 export const versionText = (minor: number): string => `1.${minor}`;
@@ -24,7 +24,7 @@ export function isAtLeast(version: string, since: string): boolean {
 const numbers = (version: string): number[] => version.split('.').map(Number);
 
 export interface VersionedPath {
-  /** Undefined if the client names no version. It gets the newest then. */
+  /** Undefined if the path has no version. The client then gets the newest. */
   asked: number | undefined;
   /** Path without the version, such as "/services". */
   path: string;

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 
 /**
- * Returns a word that differs after each boot of this Linux host. The kernel's id is not enough: a system container
- * boots without its kernel. So the start time of the first process is added.
+ * Returns an id that differs after each boot of this Linux host. The kernel's boot id is not enough: a system container
+ * reboots without its kernel. So the start time of the init process is added.
  */
 export function bootId(): string {
   const kernel = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();

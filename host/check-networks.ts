@@ -1,4 +1,7 @@
-/** Checks whether this host can run overlay networks. swarmd does not need this, since its agent reports the same. */
+/**
+ * Checks whether this host can run overlay networks, by trying their rules and devices in a scratch network namespace.
+ * swarmd does not need this, since its agent reports the same.
+ */
 import type { Finding, HostView } from './check-types.js';
 import { adviseModules, adviseTool } from './distributions.js';
 import { adviseKernel, OPTIONAL_PARTS, type OptionalPartName } from './network/optional-parts.js';
@@ -18,7 +21,7 @@ const ESSENTIALS: Record<EssentialPartName, { subject: string; what: string }> =
   rules: { subject: 'nftables', what: 'the rules of overlay networks' },
   devices: { subject: 'vxlan', what: 'the devices of overlay networks' },
 };
-/** `after`: if that part fails, this one says nothing new. */
+/** An optional part is reported only if the essential part `after` works. Otherwise its failure says nothing new. */
 const OPTIONALS: readonly { part: OptionalPartName; subject: string; after: EssentialPartName }[] = [
   { part: 'timeouts', subject: 'nftables: timeouts', after: 'rules' },
   { part: 'names', subject: 'nftables: names', after: 'rules' },

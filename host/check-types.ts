@@ -1,15 +1,16 @@
-/** What the checks of a host look at, and what they report. */
+/** The types of the host checks (`swarm check`): what they can read, and what they report. */
 import type { DistributionPackaging } from './distributions.js';
 
 export interface Finding {
   /** What was checked, such as "engine". */
   subject: string;
-  /** `bad`: a node cannot work here. `poor`: a part of it does not work. `unknown`: it was not checked. */
+  /** `bad`: a node cannot work here. `poor`: a part of the node does not work. `unknown`: it was not checked. */
   level: 'good' | 'unknown' | 'poor' | 'bad';
+  /** What the check has found, as text for users. */
   found: string;
   /** A command that fixes the problem, if there is one. */
   fix?: string;
-  /** Of a disk: its problem is no lack of room. */
+  /** Set for a disk whose problem is damage, not a lack of space. */
   isDamaged?: true;
 }
 
@@ -17,7 +18,9 @@ export interface Finding {
 export interface NodeFacts {
   version: string;
   path: string;
-  /** Whether it is built to use the host's OpenSSL. The releases of nodejs.org and NodeSource contain their own. */
+  /**
+   * Whether Node.js is built to use the host's OpenSSL. The releases of nodejs.org and NodeSource contain their own.
+   */
   hasSharedOpenssl: boolean;
 }
 
@@ -26,7 +29,7 @@ export interface HostView {
   node: NodeFacts;
   /** Undefined for a distribution that we do not know. */
   packaging: DistributionPackaging | undefined;
-  /** Runs a system program to its end. `code` is undefined if no program has that name. */
+  /** Runs a system program to completion. `code` is undefined if no program has that name. */
   run(program: string, args: readonly string[], input?: string): Promise<{ code: number | undefined; output: string }>;
   /** Sends a GET request to the engine's API. */
   askEngine(path: string): Promise<unknown>;

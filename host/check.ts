@@ -1,4 +1,7 @@
-/** Checks whether this host has what a node needs, apart from check-networks.ts. Changes nothing. */
+/**
+ * Checks whether this host has what a node needs. The trial of overlay networks is separate, in check-networks.ts.
+ * Changes nothing.
+ */
 import { messageOf } from '../lib/errors.js';
 import { imagesFolder, type EngineStorage } from '../engine/images/folder.js';
 import { limits } from '../lib/limits.js';
@@ -21,7 +24,7 @@ export const inWords = ({ subject, found, fix }: Finding): string =>
 
 const API_MIN = 41; // Docker Engine 20.10 has API 1.41
 const { disk_free_least_bytes: DISK_BAD, disk_free_advised_bytes: DISK_POOR } = limits;
-const MTU_MIN = 1280; // the least of IPv6, and that of some VPNs
+const MTU_MIN = 1280; // the minimum of IPv6, and the MTU of some VPNs
 
 interface EngineFacts extends EngineStorage {
   ServerVersion: string;
@@ -54,8 +57,8 @@ export async function checkHost(view: HostView, stateDir: string): Promise<Findi
 }
 
 /**
- * Releases of Node.js without security fixes. Even releases get fixes for years, odd ones for months. From 27 on, there
- * is no such difference.
+ * Releases of Node.js without security fixes. Even-numbered releases get fixes for years, odd-numbered ones for months.
+ * From 27 on, there is no such difference.
  */
 const WITHOUT_FIXES = [20, 21, 23, 25];
 
@@ -75,7 +78,7 @@ export function checkNode({ version, path, hasSharedOpenssl }: NodeFacts): Findi
   return { subject, level: 'poor', found: `${found}, which no longer gets security fixes`, fix };
 }
 
-/** For checks that not every user may make, and no user of some containers. */
+/** For checks that need root, and that some containers do not permit at all. */
 function unchecked(subject: string): Finding {
   return { subject, level: 'unknown', found: 'not permitted here: run "swarm check" as root, on the host itself' };
 }
@@ -152,7 +155,7 @@ async function hasIptablesRules(view: HostView): Promise<boolean | undefined> {
  */
 async function hasNftablesRules(view: HostView): Promise<boolean | undefined> {
   const bridge = (await networksOf(view, 'bridge')).find(({ Name }) => Name === 'bridge')?.Options?.[BRIDGE_NAME];
-  if (bridge === undefined) return true; // the engine is configured without one
+  if (bridge === undefined) return true; // the engine has no default bridge
   const { code, output } = await view.run('nft', ['list', 'table', 'ip', 'docker-bridges']);
   if (code !== 0 && isForbidden(output)) return undefined;
   return code === 0 ? output.includes(`"${bridge}"`) : !/No such file/.test(output);
@@ -195,7 +198,10 @@ async function checkProgram(view: HostView, program: Tool, args: readonly string
   return { subject: program, level: 'poor', found, fix: adviseTool(view.packaging, program) };
 }
 
-/** A swarm can run without WireGuard, so a host without it passes. One whose WireGuard takes no key does not. */
+/**
+ * A swarm can run without WireGuard, so a host without it passes. A host whose WireGuard cannot be given a key does not
+ * pass.
+ */
 async function checkWireguard(view: HostView): Promise<Finding> {
   const subject = 'wireguard';
   const unable = (why: string, fix: string, level: Finding['level'] = 'good'): Finding => {
@@ -234,9 +240,12 @@ const GO_DEVICE: TrialDevice = {
   namespaces: ['--net', '--mount', '--pid', '--kill-child'],
   create: 'mount -n -t tmpfs tmpfs /run && wireguard-go swarm-check </dev/null >/dev/null 2>&1',
 };
-/** It protects nothing. WireGuard would change the first and last bits of most other keys (RFC 7748, section 5). */
+/**
+ * This key protects nothing. It was chosen because WireGuard would change the first and last bits of most other keys
+ * (RFC 7748, section 5).
+ */
 const TRIAL_KEY = Buffer.alloc(32, 0x40).toString('base64');
-/** An exit code that neither unshare nor a shell has. */
+/** An exit code that neither unshare nor a shell uses. */
 const KEY_FAILED = 70;
 
 /** Gives a new device a key and reads it back, with the commands that swarmd uses. */

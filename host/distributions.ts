@@ -2,22 +2,22 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { trySystemCall } from '../lib/system-errors.js';
 
-/** A node runs without these, so a release that lacks their packages is no obstacle. */
+/** A node runs without these, so an installation continues if the distribution lacks their packages. */
 export const ENCRYPTION_TOOLS = ['wg', 'wireguard-go'] as const;
 export const TOOLS = ['nft', 'conntrack', 'iptables', 'ip', 'tc', 'sysctl', ...ENCRYPTION_TOOLS] as const;
 export type Tool = (typeof TOOLS)[number];
 
-/** What advice needs to know of a distribution. */
+/** What is needed to tell a user how to install packages on a distribution. */
 export interface DistributionPackaging {
   /** The command with which a person installs packages. */
   command: string;
   /** The package of each tool. */
   tools: Record<Tool, string>;
-  /** The package of the modules that do not come with the kernel. It has a version for each kernel. */
+  /** The package of the kernel modules that are not installed with the kernel. It has a version for each kernel. */
   modules?: string;
 }
 
-/** Its scripts get the names of packages as arguments. */
+/** A package manager that we can run. Its shell scripts get the names of packages as arguments. */
 export interface PackageManager extends DistributionPackaging {
   name: string;
   /** The package of libatomic.so.1. */
@@ -28,29 +28,29 @@ export interface PackageManager extends DistributionPackaging {
   offered: string;
   /** Installs packages. It removes none, and keeps the files in /etc. */
   install: string;
-  /** Matches the line with which it says that another program is using it. */
+  /** Matches the line with which the package manager says that another program holds its lock. */
   busy: RegExp;
 }
 
 export interface EnginePackages {
-  /** Its version is that of the engine. */
+  /** The package whose version is the engine's version. */
   main: string;
-  /** What the engine needs without depending on it. Each is installed if the release has it. */
+  /** Packages that the engine needs without declaring a dependency. Each is installed if the release has it. */
   extras: readonly string[];
 }
 
 export interface Family {
-  /** Unset: the user installs what is missing. */
+  /** If unset, the user must install what is missing. */
   manager?: PackageManager;
   /** For a family whose package manager we do not drive. */
   packaging?: DistributionPackaging;
-  /** Unset: the distribution has no engine, or we do not drive its package manager. */
+  /** Unset if the distribution has no engine package, or we do not drive its package manager. */
   engine?: EnginePackages;
   /** How to install the engine by hand. */
   advice: string;
 }
 
-/** needrestart would restart the host's services, also an engine that is there. */
+/** needrestart would restart the host's services, including an engine that already runs. */
 const UNATTENDED = 'export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1';
 
 const WIREGUARD = { wg: 'wireguard-tools', 'wireguard-go': 'wireguard-go' };
@@ -70,7 +70,7 @@ const APT: PackageManager = {
   libatomic: 'libatomic1',
   refresh: 'apt-get update -qq',
   offered: `apt-cache show --no-all-versions "$@" | awk '/^Package:/ { name = $2 } /^Version:/ { print name, $2 }'`,
-  // apt refuses to work after a power failure in dpkg, until dpkg has gone on. What dpkg cannot finish, apt repairs.
+  // After a power failure during dpkg, apt refuses to work until dpkg has resumed. apt repairs what dpkg cannot finish.
   install: `${UNATTENDED}
 dpkg --force-confold --configure --pending >/dev/null 2>&1
 apt-get install -qq --fix-broken --no-remove --no-install-recommends -o Dpkg::Use-Pty=0 -o Dpkg::Options::=--force-confold "$@"`,
@@ -94,7 +94,7 @@ const DNF: PackageManager = {
   refresh: 'dnf -q -y makecache',
   offered: String.raw`dnf -q -y repoquery --latest-limit=1 --queryformat '%{name} %{version}\n' "$@"`,
   install: 'dnf -q -y install "$@"',
-  // Version 4 waits by itself.
+  // dnf 4 waits for the lock by itself.
   busy: /Failed to obtain rpm transaction lock.*/,
 };
 
@@ -108,7 +108,8 @@ export const fromDocker = (page = ''): string => `see https://docs.docker.com/en
 
 const DEBIAN: Family = {
   manager: APT,
-  // Without apparmor, the engine starts no container on a kernel that has it. Debian 13 has the command apart.
+  // Without the package apparmor, the engine starts no container on a kernel with AppArmor. Debian 13 has the docker
+  // command in a separate package.
   engine: { main: 'docker.io', extras: ['docker-cli', 'apparmor', 'ca-certificates'] },
   advice: 'run "apt-get update && apt-get install docker.io"',
 };
@@ -132,18 +133,18 @@ const FAMILIES = new Map<string, Family>([
 ]);
 
 /**
- * Returns the family of a distribution, or of its nearest relative. `programs`: those of the host. Some relatives lack
- * the package manager, such as Amazon Linux 2 and Fedora CoreOS.
+ * Returns the family of a distribution, or of its nearest relative. `programs` are the package managers that the host
+ * has: some relatives lack their family's, such as Amazon Linux 2 and Fedora CoreOS.
  */
 export function familyOf(ids: readonly string[], programs: ReadonlySet<string>): Family {
   const [family] = ids.flatMap((id) => FAMILIES.get(id) ?? []);
   return family && (!family.manager || programs.has(family.manager.name)) ? family : { advice: fromDocker() };
 }
 
-/** The programs that `familyOf` looks for. */
+/** The programs that `findDistributionFamily` looks for. */
 export const PACKAGE_MANAGERS = [APT.name, DNF.name];
 
-/** `osRelease`: the text of os-release(5). Returns undefined for a distribution that we do not know. */
+/** `osRelease` is the text of os-release(5). Returns undefined for a distribution that we do not know. */
 export function findPackaging(osRelease: string, programs: ReadonlySet<string>): DistributionPackaging | undefined {
   const readWords = (name: string): string[] =>
     new RegExp(`^${name}=(.*)`, 'm')
@@ -154,7 +155,7 @@ export function findPackaging(osRelease: string, programs: ReadonlySet<string>):
   return family.manager ?? family.packaging;
 }
 
-/** The same for this host. */
+/** Like `findPackaging`, for this host. */
 export function readPackaging(): DistributionPackaging | undefined {
   const osRelease = trySystemCall(
     () => readFileSync('/etc/os-release', 'utf8'),
@@ -163,13 +164,13 @@ export function readPackaging(): DistributionPackaging | undefined {
   return findPackaging(osRelease, new Set(PACKAGE_MANAGERS.filter((name) => existsSync(`/usr/bin/${name}`))));
 }
 
-/** Returns the command that installs a tool, or words if the distribution is unknown. */
+/** Returns the command that installs a tool, or general advice if the distribution is unknown. */
 export const adviseTool = (packaging: DistributionPackaging | undefined, tool: Tool): string =>
   packaging ? `${packaging.command} ${packaging.tools[tool]}` : `install the package that has ${tool}`;
 
 /**
- * Returns how to get a part of the kernel that modprobe does not find. Without the version, dnf would take the modules
- * of the newest kernel. Elsewhere, an upgrade may have removed those of the running one.
+ * Returns advice on how to get a kernel module that modprobe does not find. Without the version, dnf would install the
+ * modules of the newest kernel. On other distributions, an upgrade may have removed the modules of the running kernel.
  */
 export const adviseModules = (packaging: DistributionPackaging | undefined): string =>
   packaging?.modules === undefined

@@ -11,7 +11,7 @@ export const OLDEST_NODE = [20, 19] as const;
 const OLDEST_AFTER_GAP = [22, 2] as const;
 export const SUPPORTED_NODES = `${OLDEST_NODE.join('.')} or a later ${OLDEST_NODE[0]}, or ${OLDEST_AFTER_GAP.join('.')} or later`;
 
-/** Versions from this one to `OLDEST_NODE` are not tested, but they start. `swarm check` warns of them. */
+/** Versions between this and `OLDEST_NODEJS` are not tested, but they start. `swarm check` warns of them. */
 const OLDEST_STARTING = [20, 15] as const;
 
 function isAtLeast(version: string, oldest: readonly [number, number]): boolean {

@@ -1,7 +1,10 @@
 import { execFile } from 'node:child_process';
 import type { Millis } from '../lib/clock.js';
 
-/** A helper may ask the user or a keychain. One that hangs must not block a deployment forever. */
+/**
+ * A helper program, such as a credential helper, may ask the user or a keychain. A helper that hangs must not block a
+ * deployment forever.
+ */
 const HELPER_TIMEOUT: Millis = 30_000;
 const HELPER_OUTPUT_MAX = 1024 * 1024; // bytes; tokens have a few kilobytes
 
@@ -13,7 +16,7 @@ export interface HelperResult {
 }
 
 /**
- * Runs a program with `input` on its stdin, and ends it after `timeout`. Never rejects: the result contains the error.
+ * Runs a program with `input` on its stdin, and kills it after `timeout`. Never rejects: the result contains the error.
  */
 export function runHelper(
   program: string,
@@ -28,7 +31,7 @@ export function runHelper(
       const said = stdout || stderr || (error.killed ? `it took longer than ${timeout / 1000} s` : error.message);
       resolve({ code: typeof error.code === 'number' ? error.code : undefined, output: said });
     });
-    child.stdin?.on('error', () => undefined); // it may end without reading; its exit code counts
+    child.stdin?.on('error', () => undefined); // it may exit without reading; its exit code counts
     child.stdin?.end(input);
   });
 }

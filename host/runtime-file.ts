@@ -1,4 +1,4 @@
-/** The Node.js in the folder of a version. */
+/** The path of the Node.js binary that comes with swarm-ts, relative to the folder of an installed version. */
 export const RUNTIME_FILE = 'runtime/bin/node';
 
 /** Whether this Node.js came with swarm-ts, and is not the host's own. */

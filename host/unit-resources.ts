@@ -1,8 +1,11 @@
-/** The settings of swarmd's systemd unit that keep its share of a busy host. */
+/** The settings of swarmd's systemd unit that secure its share of CPU and memory on a busy host. */
 
-/** The first line of the units that we wrote, and may change. */
+/** The first line of the units that we have written. Only those may be changed. */
 export const UNIT_MARK = '# Written by "swarm init", "swarm join" or "swarm restore".';
-/** That of dockerd: tasks are killed first, unless swarmd itself takes half of the memory more than they do. */
+/**
+ * The same as dockerd's. The OOM killer chooses tasks first, unless swarmd exceeds their use by half of the host's
+ * memory.
+ */
 export const OOM_SCORE = -500;
 
 interface Setting {
@@ -13,14 +16,14 @@ interface Setting {
 
 export const OOM_SCORE_LINE = `OOMScoreAdjust=${OOM_SCORE}`;
 const SETTINGS: readonly Setting[] = [
-  // A container or another service has 100. The weight takes nothing from them while swarmd is idle.
+  // A container or another service has the weight 100. A higher weight takes nothing from them while swarmd is idle.
   { line: 'CPUWeight=1000', overrides: ['CPUWeight', 'CPUShares', 'StartupCPUShares'] },
   // Without it, the kernel evicts swarmd's code under memory pressure, and heartbeats wait for the disk.
   { line: 'MemoryLow=256M', overrides: ['MemoryLow', 'MemoryLimit'] },
   { line: OOM_SCORE_LINE, overrides: ['OOMScoreAdjust'] },
 ];
 
-/** Returns the lines that a unit lacks. `text`: its file and its drop-ins. */
+/** Returns the lines that a unit lacks. `text` is the unit's file with its drop-ins. */
 export function listMissingSettings(text: string): string[] {
   const keys = new Set([...text.matchAll(/^[ \t]*(\w+)[ \t]*=/gm)].map(([, key]) => key));
   return SETTINGS.filter(({ overrides }) => !overrides.some((key) => keys.has(key))).map(({ line }) => line);

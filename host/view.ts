@@ -1,4 +1,4 @@
-/** Gives the checks access to this host. */
+/** Implements the interface through which the host checks (`swarm check`) read this host. */
 import { existsSync, readFileSync } from 'node:fs';
 import { freeBytes, isReadOnly } from '../lib/disk.js';
 import { EngineClient } from '../engine/client.js';

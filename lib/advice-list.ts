@@ -1,17 +1,20 @@
-/** Lays out advice with several steps as a list. Alerts and JSON keep it as one text. */
+/**
+ * Splits advice text into sentences and steps, so that long advice can be shown as a list. Alerts and JSON output keep
+ * it as one string.
+ */
 
 export interface AdviceSentence {
-  /** With its full stop, or with a colon if steps follow. "": the steps have no introduction. */
+  /** The sentence with its full stop, or with a colon if steps follow. Empty if the steps have no introduction. */
   text: string;
-  /** In their order. Each has its alternatives, of which the user takes one. */
+  /** The steps in order. Each step is a list of alternatives, of which the user takes one. */
   steps: string[][];
 }
 
-/** From so many alternatives or sentences with commands on, one line is hard to read. */
+/** With this many alternatives, or sentences with commands, a single line is hard to read. */
 const LIST_MIN = 3;
 const CONDITION = /^(If|To) /;
 
-/** Returns the sentences of the advice. Undefined: it is simple enough for one line. */
+/** Returns the sentences of the advice, or undefined if it is simple enough for one line. */
 export function splitAdvice(advice: string): AdviceSentence[] | undefined {
   const sentences = splitOutsideQuotes(advice, ['. ']);
   const list = sentences.map(splitSentence);
@@ -31,7 +34,7 @@ function splitSentence(sentence: string): AdviceSentence {
 
 const hasCommand = (text: string): boolean => text.includes('"swarm ');
 
-/** Commands and remarks in parentheses stay whole. */
+/** Never splits inside quoted commands or parentheses. */
 function splitOutsideQuotes(text: string, separators: readonly string[]): string[] {
   const parts: string[] = [];
   let [start, depth, isQuoted] = [0, 0, false];

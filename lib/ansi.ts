@@ -4,8 +4,8 @@ export const ESCAPE = '\x1b';
 export const ESCAPE_BYTE = 0x1b;
 
 /**
- * SGR, and two that programs print along with it: "erase in line" (grep), and the reset of the character set
- * (`tput sgr0`). The groups are the parameters and the final letter.
+ * Matches SGR (colour) sequences, and two others that programs print along with them: "erase in line" (grep), and the
+ * reset of the character set (`tput sgr0`). The groups are the parameters and the final letter.
  */
 export const COLOUR_CODE = new RegExp(String.raw`${ESCAPE}(?:\[([\d;:]{0,64})([mK])|\(B)`, 'g');
 

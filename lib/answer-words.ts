@@ -1,15 +1,15 @@
-/** The words for the figures of answers, in `swarm status` and on the page. */
+/** Formats the error rate and latency of HTTP responses, for `swarm status` and the web UI. */
 
 interface Answers {
   requests: number;
   errors: number;
-  /** In seconds. 0: not known. */
+  /** In seconds. 0 if unknown. */
   latency: number;
 }
 
 const NONE = '-';
 
-/** A single error never reads as 0%, and a single good answer never as 100%. */
+/** Rounding never hides a single error as 0%, or a single success as 100%. */
 export function errorsText({ requests, errors }: Answers): string {
   if (requests === 0) return NONE;
   if (errors === 0 || errors >= requests) return errors === 0 ? '0%' : '100%';

@@ -1,6 +1,6 @@
 /**
- * A broken invariant is our own mistake, not the user's. The process ends, and its next start replays the stored state.
- * For anything that a user or the outside world can cause, throw a SwarmError instead.
+ * A broken invariant is a bug in this program, not a user's mistake. The process exits, and its next start replays the
+ * stored state. For anything that a user or the outside world can cause, throw a SwarmError instead.
  */
 export class AssertionFailure extends Error {
   override readonly name = 'AssertionFailure';

@@ -1,11 +1,14 @@
 import type { Millis } from './clock.js';
 import type { Random } from './random.js';
 
-/** Returns the delay after a number of failures in a row, which is at least 1. */
+/** Returns the exponential delay after `failures` consecutive failures. `failures` must be at least 1. */
 export const delayAfter = (failures: number, first: Millis, most: Millis, factor = 2): Millis =>
   Math.min(most, first * factor ** (failures - 1));
 
-/** Growing delays between attempts. They are random, so that many clients do not return at the same time. */
+/**
+ * Exponential backoff with jitter, so that many clients do not retry at the same time. `first` is the initial delay,
+ * and `most` the maximum.
+ */
 export class Backoff {
   readonly #first: Millis;
   readonly #most: Millis;
@@ -18,8 +21,8 @@ export class Backoff {
     this.#random = options.random;
   }
   /**
-   * Returns the next delay. Its maximum doubles up to `most`, and the delay is between half of the maximum and all of
-   * it.
+   * Returns the next delay: a random time between half of the current ceiling and all of it. The ceiling doubles with
+   * each call, up to the maximum.
    */
   next(): Millis {
     const full = delayAfter(++this.#tries, this.#first, this.#most);

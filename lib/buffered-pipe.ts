@@ -1,7 +1,7 @@
 /**
- * Copies streams of any size, if nobody waits for single bytes. Small pieces are collected for a millisecond at most,
- * because each write costs a system call and wakes the receiving program. With the small pieces that a container engine
- * writes, this costs more than their encryption.
+ * Copies bulk streams, where latency does not matter. Small chunks are batched for at most a millisecond, because each
+ * write costs a system call and wakes the receiving program. With the small chunks that a container engine writes, that
+ * costs more than encrypting them.
  */
 import type { Readable, Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
@@ -9,7 +9,10 @@ import type { Cancel, Clock, Millis } from './clock.js';
 
 const PIECE_BYTES = 64 * 1024;
 const WAIT: Millis = 1;
-/** Bytes that may wait for the reader of `to`. With less, the programs on both sides wait for each other. */
+/**
+ * How many bytes may be buffered for the reader of `to`. With less, the programs on both sides keep waiting for each
+ * other.
+ */
 const WAITING_BYTES_MAX = 4 * 1024 * 1024;
 
 /**

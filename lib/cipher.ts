@@ -2,18 +2,19 @@ import type { Cancel } from './clock.js';
 import type { Pieces } from './pieces.js';
 
 /**
- * Encrypts the stored log. Several keys can be in use at the same time: each sealed record names its key, so a change
- * of keys need not re-encrypt everything at once.
+ * Encrypts ("seals") and decrypts ("opens") the records of the stored raft log. Several keys can be in use at the same
+ * time: each sealed record names its key, so a key rotation need not re-encrypt everything at once.
  */
 export interface Cipher {
   /** The key that `seal` currently uses. */
   readonly keyId: string;
   /** Older keys, kept because stored records may still need them. */
   readonly others: readonly string[];
-  /** Encrypts `plain` for the record `place`. It can be opened only there. */
+  /** Encrypts `plain`, and binds it to `recordId`: it can only be opened with the same id. */
   seal(place: string, plain: Uint8Array): Uint8Array;
   /**
-   * Throws SealedElse if the key is missing, and SealBroken if the data was not sealed for this place or has changed.
+   * Throws MissingSealKeyError if the key is missing, and BrokenSealError if the data was sealed for another record or
+   * was modified.
    */
   open(place: string, sealed: Uint8Array): Uint8Array;
   /** Like `seal` and `open`, with the same format, for a record that is too large for one turn of the event loop. */
@@ -23,11 +24,11 @@ export interface Cipher {
   keyIdOf(sealed: Uint8Array): string | undefined;
   /** Creates a new key for `seal`. It is stored durably when this resolves. */
   renew(): Promise<void>;
-  /** Removes keys. The caller guarantees that its storage contains no more records of them. */
+  /** Removes keys. The caller guarantees that its storage contains no more records sealed with them. */
   forget(keyIds: readonly string[]): Promise<void>;
   /**
-   * Registers data elsewhere that this cipher has sealed. `reseal` must seal it again with the current key. It runs
-   * before a key is removed.
+   * Registers another store of data that this cipher has sealed. `reseal` is called before a key is removed, and must
+   * re-encrypt that data with the current key.
    */
   alsoSeals(reseal: () => Promise<void>): Cancel;
 }
@@ -37,7 +38,7 @@ export class SealedElse extends Error {
   override readonly name = 'SealedElse';
 }
 
-/** The data was changed, or was sealed for another place. */
+/** The data was modified, or was sealed for another record. */
 export class SealBroken extends Error {
   override readonly name = 'SealBroken';
 }

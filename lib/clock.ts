@@ -12,8 +12,8 @@ export type Nanos = number;
 export type Cancel = () => void;
 
 /**
- * Time as an argument. Everything outside e2e/, bench/ and the outermost main files takes one of these, so that a test
- * or the simulator decides what time it is.
+ * An injectable source of time. All code except e2e/, bench/ and the outermost main files gets a Clock as an argument,
+ * so that a test or the simulator controls the time.
  */
 export interface Clock {
   /** Wall clock time. It may jump, so use it only for timestamps that people read. */
@@ -40,10 +40,10 @@ export const millisToNanos = (ms: Millis): Nanos => ms * 1e6;
  * Calls `fn` after all current events have been handled. This does not depend on the time, so it is not part of Clock.
  */
 export const atEndOfTurn = (fn: () => void): void => void setImmediate(fn);
-/** Lets other work run between the slices of a long one. */
+/** Yields to the event loop, so that other work can run between the slices of a long task. */
 export const nextTurn = (): Promise<void> => new Promise((resolve) => atEndOfTurn(resolve));
 
-/** Whether `time` lies in the last `span`. It does not if the clock was set back to before it. */
+/** Whether `time` is within the last `span` before `now`. False if the clock was set back to before `time`. */
 export const isWithinLast = (span: Millis, time: Millis, now: Millis): boolean => time <= now && now - time < span;
 
 /** Resolves after `ms`, or rejects with the signal's reason as soon as it is aborted. */
@@ -91,7 +91,7 @@ export class SystemClock implements Clock {
         cancel();
       };
     }
-    const timer = setTimeout(fn, Math.max(0, ms)); // Node.js 24 prints a warning for a negative one
+    const timer = setTimeout(fn, Math.max(0, ms)); // Node.js 24 prints a warning for a negative delay
     return () => clearTimeout(timer);
   }
 }

@@ -1,3 +1,3 @@
-/** The names under which `docker compose` finds files by itself, in the order in which it prefers them. */
+/** The file names that `docker compose` looks for by default, in its order of preference. */
 export const ORDINARY = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'] as const;
 export const OVERRIDES = ORDINARY.map((name) => name.replace('.', '.override.'));

@@ -1,4 +1,4 @@
-/** Passes the pieces on, and tells `onBytes` the length of each. */
+/** Passes the chunks through, and calls `onBytes` with the length of each. */
 export async function* countBytes(
   pieces: AsyncIterable<Buffer>,
   onBytes: (count: number) => void,

@@ -1,4 +1,4 @@
-/** Shortens a text to at most `most` bytes, and marks the cut with "…". */
+/** Shortens a text to at most `maxBytes` bytes, and marks the cut with "…". */
 export function cut(text: string, most: number): string {
   if (Buffer.byteLength(text) <= most) return text;
   const beginning = Buffer.from(text)

@@ -1,12 +1,13 @@
-/** Decodes text files in the encodings that people and programs use. */
+/** Decodes text files in UTF-8 or UTF-16. */
 
 const LF = 0x0a;
 const CR = 0x0d;
 const strictUtf8 = new TextDecoder('utf-8', { fatal: true });
 
 /**
- * Returns the text of a file in UTF-8 or UTF-16, without its byte-order mark, and with a line feed at the end of each
- * line. Other encodings cannot be recognized from the bytes. Guessing would change the text, so `error` names the line.
+ * Returns the text of a file in UTF-8 or UTF-16, without its byte-order mark, and with line endings normalized to LF.
+ * Other encodings cannot be recognized from the bytes. A guess could corrupt the text, so the result is then an `error`
+ * that names the line.
  */
 export function decodeText(bytes: Uint8Array): { text: string } | { error: string } {
   const wide = utf16Of(bytes);
@@ -35,7 +36,7 @@ function utf16Of(bytes: Uint8Array): 'utf-16le' | 'utf-16be' | undefined {
   return (first === 0xfe && second === 0xff) || (first === 0 && second !== 0) ? 'utf-16be' : undefined;
 }
 
-/** Browsers use this file too, and lack the function of Node.js. */
+/** Browsers load this file too, and do not have the `isUtf8` of Node.js. */
 function isUtf8(bytes: Uint8Array): boolean {
   try {
     strictUtf8.decode(bytes);
@@ -45,7 +46,10 @@ function isUtf8(bytes: Uint8Array): boolean {
   }
 }
 
-/** Returns the first line that is not valid UTF-8. In UTF-8, no line end is part of a longer character. */
+/**
+ * Returns the number of the first line that is not valid UTF-8. In UTF-8, CR and LF never occur inside a multi-byte
+ * character.
+ */
 function badLine(bytes: Uint8Array): number {
   let line = 1;
   let start = 0;

@@ -8,7 +8,7 @@ export interface DiskSpace {
   free: number;
 }
 
-/** Returns the bytes of the disk that contains `folder`, or would contain it. */
+/** Returns the total and free bytes of the disk that contains `folder`, or would contain it. */
 export function diskSpace(folder: string): DiskSpace {
   const { blocks, bavail, bsize } = statfsSync(nearest(folder));
   return { size: blocks * bsize, free: bavail * bsize };

@@ -4,7 +4,7 @@ import { errorTable } from './errors/table.js';
 export type { GrpcStatusName } from './errors/row.js';
 
 export type ErrorCode = keyof typeof errorTable;
-/** HTTP header of an answer with the code of an error. */
+/** The HTTP response header that carries the code of an error. */
 export const CODE_HEADER = 'swarm-error';
 
 type Placeholders<M extends string> = M extends `${string}{${infer Name}}${infer Rest}`
@@ -17,7 +17,7 @@ export interface SwarmErrorOptions extends ErrorOptions {
   leader?: string;
 }
 
-/** An expected error. Its row in the error table has a gRPC status, and tells whether a retry may help. */
+/** An expected error. Its row in the error table has a gRPC status, and says whether a retry may help. */
 export class SwarmError extends Error {
   override readonly name = 'SwarmError';
   readonly code: ErrorCode;

@@ -1,4 +1,4 @@
-/** Folders and files that users name, and errors about them. */
+/** Creates folders at paths that users provide, and converts file system errors into messages for users. */
 import { accessSync, constants, existsSync, mkdirSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { messageOf, SwarmError, swarmError } from './errors.js';
@@ -14,7 +14,7 @@ export function ensureFolder(path: string, mode = 0o700): void {
 }
 
 /**
- * Creates a folder with its parents. Node's own `recursive` never ends where no folder can be created, for example
+ * Creates a folder with its parents. Node's own `recursive` never returns where no folder can be created, for example
  * below /proc.
  */
 function makeFolder(path: string, mode: number): void {

@@ -1,6 +1,6 @@
 /**
- * Sizes, spans of time and counts as people read them. `units.ts` has the exact notation that can be parsed again, and
- * `human.ts` the words of Docker's lists.
+ * Formats sizes, durations and counts for people. `units.ts` has the exact notation that can be parsed again, and
+ * `human.ts` the formats of Docker's lists.
  */
 import { DAY, HOUR, MINUTE, SECOND, type Millis } from './clock.js';
 
@@ -33,7 +33,7 @@ export function formatBytes(bytes: number, style: BytesStyle = {}): string {
 type SpanUnit = readonly [name: string, length: Millis, from: number];
 
 interface SpanStyle {
-  /** Largest first. A span takes the first unit of which it has at least `from`, or else the last. */
+  /** Largest first. A span uses the first unit of which it has at least `from`, or else the last unit. */
   units: readonly SpanUnit[];
   join: (count: number, unit: string) => string;
 }

@@ -1,7 +1,8 @@
+/** Formats and sorts values the way the lists of the docker command do. */
 import type { Millis } from './clock.js';
 import { formatBytes } from './format.js';
 
-/** Returns a duration in the words of Docker's lists: "About a minute", "3 hours". */
+/** Returns a duration as Docker's lists show it: "About a minute", "3 hours". */
 export function humanDuration(ms: Millis): string {
   const seconds = Math.floor(ms / 1000);
   const minutes = Math.floor(seconds / 60);
@@ -19,7 +20,7 @@ export function humanDuration(ms: Millis): string {
   return `${Math.floor(hours / 24 / 365)} years`;
 }
 
-/** Returns a size in units of 1024 with four digits, such as "1.938GiB". */
+/** Returns a size in units of 1024 with four significant digits, such as "1.938GiB". */
 export const bytesSize = (bytes: number): string =>
   formatBytes(bytes, { round: (value) => String(Number(value.toPrecision(4))), space: '' });
 
@@ -28,12 +29,12 @@ export function capital(word: string): string {
   return word.charAt(0).toUpperCase() + word.slice(1);
 }
 
-/** Returns the API's word for a value of our .proto files: "on-failure" for "on_failure". */
+/** Returns the Docker API's spelling of an enum value in our .proto files: "on-failure" for "on_failure". */
 export const dashed = (word: string): string => word.replaceAll('_', '-');
 
 export const shortId = (id: string): string => id.slice(0, 12);
 
-/** Cuts a text to at most `width` characters. The last one is then "…". */
+/** Truncates a text to at most `width` characters, ending with "…" if it was truncated. */
 export function ellipsis(text: string, width: number): string {
   const characters = [...text];
   return characters.length <= width ? text : `${characters.slice(0, width - 1).join('')}…`;
@@ -50,8 +51,9 @@ export function familiarImage(image: string): string {
 }
 
 /**
- * Compares names in the order of Docker's lists: numbers inside names count as numbers, so that web.2 comes before
- * web.10, and the rest counts by its characters. `Intl.Collator` takes longer to create than a short command may run.
+ * Compares names in the order of Docker's lists: numbers inside names are compared numerically, so that web.2 comes
+ * before web.10, and the rest character by character. `Intl.Collator` takes longer to create than a short command may
+ * run.
  */
 export function naturalOrder(a: string, b: string): number {
   let [i, j] = [0, 0];
@@ -72,7 +74,7 @@ function digitsAt(text: string, index: number): string {
   return text.slice(index, end);
 }
 
-/** Compares digits, which may be more than a number can hold. */
+/** Compares two strings of digits numerically. They may be too long for a JavaScript number. */
 function byValue(a: string, b: string): number {
   const [left, right] = [a.replace(/^0+/, ''), b.replace(/^0+/, '')];
   return left.length - right.length || byCharacters(left, right);

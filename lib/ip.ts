@@ -48,7 +48,7 @@ const hexPair = (value: bigint): string => `${(value >> 16n).toString(16)}:${(va
 /** Whether a port published at this address is published at all addresses of its host: "0.0.0.0", "::" or "". */
 export const isEveryAddress = (text: string): boolean => text === '' || parseAddress(text)?.value === 0n;
 
-/** Formats IPv6 by RFC 5952: "::" replaces the longest row of zeros. */
+/** Formats IPv6 by RFC 5952: "::" replaces the longest run of zeros. */
 export function formatAddress({ family, value }: Address): string {
   const size = family === 4 ? 8n : 16n;
   const parts: bigint[] = [];
@@ -101,10 +101,13 @@ export function overlaps(a: Block, b: Block): boolean {
 export const isWithin = (inner: Block, outer: Block): boolean =>
   inner.prefix >= outer.prefix && contains(outer, { family: inner.family, value: inner.base });
 
-/** Returns "10.0.1.5/24" without the slash and the prefix. */
+/** Returns "10.0.1.5" for "10.0.1.5/24". */
 export const addressPart = (text: string): string => text.replace(/\/.*$/, '');
 
-/** Returns the subnet of "10.0.1.5/24". An address alone is a subnet of its own. Returns undefined if it is invalid. */
+/**
+ * Returns the subnet that contains "10.0.1.5/24". An address without a prefix is a subnet with one address. Returns
+ * undefined for invalid text.
+ */
 export function subnetOf(text: string): Block | undefined {
   const alone = parseAddress(text);
   const parsed = alone ? { address: alone, prefix: bitsOf(alone.family) } : parseCidr(text);
@@ -116,13 +119,13 @@ export function containsAddress(subnet: string, address: string): boolean {
   return outer !== undefined && inner !== undefined && isWithin(inner, outer);
 }
 
-/** Formats an address like the kernel's tools. Other texts remain as they are. */
+/** Formats an address like the kernel's tools. Other text is returned unchanged. */
 export function canonicalAddress(text: string): string {
   const address = parseAddress(text);
   return address ? formatAddress(address) : text;
 }
 
-/** Formats a subnet in the same way, with the host's part set to zero. */
+/** Formats a subnet like the kernel's tools, with the host bits set to zero. Other text is returned unchanged. */
 export function canonicalSubnet(text: string): string {
   const subnet = subnetOf(text);
   return subnet ? formatBlock(subnet) : text;

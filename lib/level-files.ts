@@ -1,4 +1,4 @@
-/** The files and errors of a LevelDB database. */
+/** Checks and compacts the files of a LevelDB database, and classifies its errors. */
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ClassicLevel } from 'classic-level'; // `level` on Node.js; its own types also cover browsers
@@ -8,8 +8,8 @@ import { damagedTable } from './level-tables.js';
 import { findDamage } from './level-wal.js';
 
 /**
- * Returns damage that LevelDB would mistake for the end of a log or for a new database, and so silently lose confirmed
- * writes.
+ * Describes any damage that LevelDB would mistake for the end of a log or for a new database, and so silently lose
+ * confirmed writes.
  */
 export async function findFlaw(dir: string): Promise<string | undefined> {
   let files: string[];
@@ -19,8 +19,8 @@ export async function findFlaw(dir: string): Promise<string | undefined> {
     if (codeOf(error) === 'ENOENT') return undefined;
     throw error;
   }
-  // A crash during the creation of the database can leave a manifest without CURRENT, which is written last. That is no
-  // damage, since nothing was stored yet.
+  // A crash during the creation of the database can leave a manifest without CURRENT, which is written last. That is
+  // not damage, since nothing was stored yet.
   if (files.some((name) => /\.(ldb|log)$/.test(name)) && !files.includes('CURRENT')) {
     return 'the file CURRENT is missing';
   }

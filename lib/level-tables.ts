@@ -1,6 +1,6 @@
 /**
- * Finds damage in the tables of a LevelDB database (*.ldb). LevelDB does not check it when it reads them, may
- * misinterpret the data, and then ends the whole process.
+ * Finds damage in the tables of a LevelDB database (*.ldb). LevelDB does not verify tables when it reads them, so it
+ * may misinterpret damaged data, and crash the whole process.
  *
  * Format: blocks, each followed by its kind and its checksum (masked CRC-32C). The footer points to two index blocks,
  * whose values point to the filter and to the data blocks (LevelDB, doc/table_format.md).
@@ -28,7 +28,7 @@ export async function damagedTable(dir: string): Promise<string | undefined> {
 
 /**
  * A stop or a crash during a compaction leaves an unfinished table. The manifest does not name it, and LevelDB removes
- * it. Without a readable manifest, each table counts.
+ * it. Without a readable manifest, no table counts as abandoned.
  */
 async function isAbandoned(dir: string, table: string): Promise<boolean> {
   const [named] = await Promise.allSettled([
@@ -54,7 +54,10 @@ const EDIT_FIELDS: Partial<Record<number, [numbers: number, strings: number]>> =
   9: [1, 0], // previous log
 };
 
-/** Returns the numbers of all tables that a manifest has added. It has the format of a log. Throws if it is damaged. */
+/**
+ * Returns the numbers of all tables that a manifest has added. A manifest has the format of a LevelDB log. Throws if it
+ * is damaged.
+ */
 function tablesIn(manifest: Buffer): number[] {
   const records: Buffer[] = [];
   for (let at = 0; at < manifest.length;) {
@@ -121,7 +124,7 @@ function block(table: Buffer, handle: Reader): Buffer | undefined {
   return table.readUInt8(end) === SNAPPY ? uncompressed(content) : content;
 }
 
-/** Reads numbers with seven bits in each byte, the lowest first. */
+/** Reads varints: numbers with seven bits in each byte, the least significant first. */
 class Reader {
   readonly #bytes: Buffer;
   at: number;

@@ -10,7 +10,10 @@ import { nextTurn } from './clock.js';
 import { maskedCrc32c } from './level-tables.js';
 
 const BLOCK_BYTES = 32 * 1024;
-/** Checking this much takes a few milliseconds. A log may contain a whole snapshot. */
+/**
+ * The check yields to the event loop after this many bytes, which take a few milliseconds. A log may contain a whole
+ * snapshot.
+ */
 const TURN_BYTES = 64 * BLOCK_BYTES;
 const HEADER_BYTES = 7;
 const FULL = 1; // a whole write
@@ -18,9 +21,9 @@ const FIRST = 2; // the first of several records of a write
 const LAST = 4; // the last of them; 3 is a middle one
 
 /**
- * Returns the offset of the first damaged record that a later write follows. After damage, it searches for the next
- * record byte by byte, since the damaged length may not lead there. The checksum accepts wrong data as a record only
- * once in 2^32 positions.
+ * Returns the offset of the first damaged record that is followed by a later write. After damage, the next record is
+ * searched byte by byte, since the damaged length field may be wrong. The checksum mistakes other data for a record
+ * only once in 2^32 positions.
  */
 export async function findDamage(log: Buffer): Promise<number | undefined> {
   let damaged: number | undefined;
@@ -37,7 +40,9 @@ export async function findDamage(log: Buffer): Promise<number | undefined> {
   return undefined;
 }
 
-/** Returns the length of the record at `at`, with its header. Returns undefined if it is damaged or there is none. */
+/**
+ * Returns the length of the record at `offset`, with its header. Returns undefined if it is damaged or there is none.
+ */
 function wholeRecord(log: Buffer, at: number, end: number): number | undefined {
   const length = HEADER_BYTES + log.readUInt16LE(at + 4);
   const type = log.readUInt8(at + 6);

@@ -31,8 +31,8 @@ import { volumes } from './limits/volumes.js';
 import { merged } from './merged.js';
 
 /**
- * Every limit of the system. The files in limits/ give the reasons. Reaching a limit is an error (LIMIT_REACHED), never
- * silent growth.
+ * The limits and timeouts of the system. The files in limits/ give the reason for each. Reaching a limit is an error
+ * (LIMIT_REACHED), never silent growth.
  */
 export const limits = merged(
   access,

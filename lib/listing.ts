@@ -1,10 +1,16 @@
-/** Lists that may be too large to build whole. Their items are converted and written no faster than they are read. */
+/**
+ * Lazy lists, which may be too large to build in memory. Their items are converted and written no faster than the
+ * consumer reads them.
+ */
 import { nextTurn } from './clock.js';
 
-/** The items of a list, which may be read only once. Those of another node arrive while they are read. */
+/** The items of a list, which may be iterable only once. Items from another node are streamed while they are read. */
 export type Listing<Item> = Iterable<Item> | AsyncIterable<Item>;
 
-/** A slice is full at this size. It takes a few milliseconds to make, and most lists fit into one. */
+/**
+ * A slice (a batch of encoded items) is full at this size. It takes a few milliseconds to encode, and most lists fit
+ * into one.
+ */
 export const SLICE_BYTES = 64 * 1024;
 
 /** Converts each item when it is read, so that an unread list consists of references only. */
@@ -12,7 +18,7 @@ export function* mapLazily<From, To>(items: readonly From[], convert: (item: Fro
   for (const item of items) yield convert(item);
 }
 
-/** The same for any list. */
+/** Like `mapLazily`, for any lazy list. */
 export function mapListing<From, To>(items: Listing<From>, convert: (item: From) => To): Listing<To> {
   return (async function* () {
     for await (const item of items) yield convert(item);
@@ -23,11 +29,11 @@ export async function* filterListing<Item>(items: Listing<Item>, fits: (item: It
   let count = 0;
   for await (const item of items) {
     if (fits(item)) yield item;
-    if (++count % SLICE_ITEMS === 0) await nextTurn(); // the reader pauses only for the items that it gets
+    if (++count % SLICE_ITEMS === 0) await nextTurn(); // the consumer yields only for matching items
   }
 }
 
-/** For readers that never lag: other events get a turn after this many items. */
+/** If the consumer never blocks, iteration still yields to the event loop after this many items. */
 export const SLICE_ITEMS = 250;
 
 export async function collect<Item>(items: Listing<Item>): Promise<Item[]> {
@@ -37,8 +43,8 @@ export async function collect<Item>(items: Listing<Item>): Promise<Item[]> {
 }
 
 /**
- * Encodes the items, and passes each full slice to `write`. The next slice begins when that has resolved and other
- * events have had their turn. Returns the rest, which is the whole of a short list.
+ * Encodes the items, and passes each full slice to `write`. The next slice begins after `write` has resolved and other
+ * events have had their turn. Returns the last, incomplete slice, which for a short list is the whole list.
  */
 export async function writeSlices<Item, Part extends string | Buffer>(
   items: Listing<Item>,
@@ -47,7 +53,7 @@ export async function writeSlices<Item, Part extends string | Buffer>(
 ): Promise<Part[]> {
   const slice: Part[] = [];
   let size = 0;
-  // A function of its own, since a variable of the loop would keep the last part in memory while the loop waits.
+  // A separate function, since a variable in the loop would keep the last part in memory while the loop waits.
   const add = (item: Item): void => {
     const part = encode(item);
     slice.push(part);

@@ -1,6 +1,6 @@
 import { parseTime, rfc3339, type Millis } from './clock.js';
 
-/** The time of a log line: RFC 3339 in UTC, with nine digits after the point. So stamps sort as text. */
+/** The timestamp of a log line: RFC 3339 in UTC, with exactly nine fractional digits, so that stamps sort as text. */
 export type Stamp = string;
 
 const EXACT = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{9}Z$/;

@@ -1,7 +1,7 @@
 import { pino } from 'pino';
 import { limits } from './limits.js';
 
-/** The interface for all logging: that of pino, so that a child can be bound to a component and its ids. */
+/** The interface for all logging. It is pino's, so that a child logger can be bound to a component and its ids. */
 export type Log = pino.Logger;
 
 export const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] as const;
@@ -14,13 +14,13 @@ export function createLog(level: LogLevel, destination?: pino.DestinationStream)
 
 /**
  * Writes synchronously to an open file. A failed write does not stop the program, since the log is often on the disk
- * that is full, or its reader may have ended. The lines wait, up to a limit, and are written with the next successful
- * write.
+ * that is full, or its reader may have exited. The lines are buffered, up to a limit, and are written with the next
+ * successful write.
  */
 export function fileDestination(fd: number): pino.DestinationStream {
   const file = pino.destination({ fd, sync: true, maxLength: limits.log_pending_bytes_max });
   file.on('error', () => {
-    // There is no place to report the error, and the lines are kept.
+    // There is no place to report the error, and the lines stay buffered.
   });
   return file;
 }

@@ -1,5 +1,8 @@
 type Merged<Tables> = Tables extends [infer First, ...infer Rest] ? First & Merged<Rest> : unknown;
 
-/** Joins tables whose keys differ. For hundreds of keys, spreading takes ten times as long, at each program's start. */
+/**
+ * Merges objects with distinct keys. For hundreds of keys, spread syntax takes ten times as long, at every program
+ * start.
+ */
 export const merged = <Tables extends object[]>(...tables: Tables): Merged<Tables> =>
   Object.assign({}, ...tables) as Merged<Tables>;

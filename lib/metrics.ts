@@ -1,6 +1,6 @@
 /**
- * Metrics as tables, from which both the answer to Prometheus and the reference are made. Loads prom-client, so only
- * code that `swarmd --metrics` loads may import this file.
+ * Declarative Prometheus metrics, from which both the scrape response and the reference documentation are generated.
+ * Loads prom-client, so only code that `swarmd --metrics` loads may import this file.
  */
 import { Histogram, Registry } from 'prom-client';
 import { nextTurn, type Millis } from './clock.js';
@@ -15,14 +15,14 @@ export interface Metric {
   help: string;
 }
 
-/** Undefined: not known. Then the series is missing, and not 0. */
+/** Undefined means unknown: the series is then omitted, and not reported as 0. */
 type Value = number | boolean | undefined;
 export type Series<Label extends string> = readonly [labels: Readonly<Record<Label, string>>, value: Value];
 
-/** A metric whose series are read from a source at each scrape. So they go away with the objects that they are about. */
+/** A metric whose series are read from a source at each scrape. So a series disappears together with its object. */
 export interface Reading<Source> extends Metric {
   type: 'gauge' | 'counter';
-  /** Other events run while the result is iterated. */
+  /** Other events may run while the result is iterated, so the source may change. */
   read: (source: Source) => Iterable<Series<string>>;
 }
 
@@ -52,7 +52,7 @@ export const histogram = (name: string, help: string, buckets: readonly number[]
   buckets,
 });
 
-/** Returns one metric in the text format. */
+/** Returns one metric in Prometheus's text format. */
 export type Printer = () => Promise<string>;
 
 export class Durations {
@@ -62,7 +62,7 @@ export class Durations {
   constructor({ name, help, buckets }: DurationMetric) {
     this.#histogram = new Histogram({ name, help, buckets: [...buckets], registers: [this.#registry] });
   }
-  /** Never throws. The ends of a duration may be unknown, or come from clocks that disagree. */
+  /** Never throws. The start or end of a duration may be unknown, or come from clocks that disagree. */
   observe(duration: Millis): void {
     if (Number.isFinite(duration)) this.#histogram.observe(Math.max(0, duration) / 1000);
   }
@@ -72,7 +72,10 @@ export class Durations {
 export const printers = <Source>(readings: readonly Reading<Source>[], source: Source): Printer[] =>
   readings.map((each) => () => print(each, source));
 
-/** Series with the same labels are added up. prom-client would print all series of a metric in one turn. */
+/**
+ * Series with the same labels are summed. This does not use prom-client, which would format all series of a metric in
+ * one turn of the event loop.
+ */
 async function print<Source>({ name, type, help, read }: Reading<Source>, source: Source): Promise<string> {
   const sums = new Map<string, number>();
   let count = 0;
@@ -95,7 +98,7 @@ function labelsText(labels: Readonly<Record<string, string>>): string {
   return pairs.length > 0 ? `{${pairs.join(',')}}` : '';
 }
 
-/** Takes a turn of the event loop for each metric, since raft's heartbeats share the thread. */
+/** Yields to the event loop before each metric, since raft's heartbeats share the thread. */
 export async function metricsText(all: readonly Printer[]): Promise<string> {
   let text = '';
   for (const printer of all) {

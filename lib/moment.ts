@@ -1,4 +1,4 @@
-/** Points in time as users write them, in flags and in the page's address. */
+/** Parses points in time as users write them, in flags and in the web UI's URLs. */
 import { DAY, parseTime, type Millis } from './clock.js';
 import { momentsOf, ownZone, reachedAt, type Zone } from './time-zone.js';
 import { parseDuration } from './units.js';
@@ -6,19 +6,20 @@ import { parseDuration } from './units.js';
 export const MOMENT_FORMS =
   'a time such as 22:00, "yesterday 22:00" or 2026-01-02T15:04:05Z, or a duration such as 10m, 2h or 3d before now';
 
-/** As seconds, these would be in 1970. Whoever types 23.00, 2027 or 20261230 means something else. */
+/** As Unix seconds, these would be in 1970. A user who types 23.00, 2027 or 20261230 means something else. */
 const MISTYPED = /^(\d\d?\.\d\d|\d{4}|\d{8})$/;
-/** As databases print it: "14:05:00.25+01". */
+/** A UTC offset without minutes, as databases print it: "14:05:00.25+01". */
 const ZONE_IN_HOURS = /:[\d.]+[+-]\d\d$/;
 const UNIT_IN_WORDS = /\s*(second|minute|hour|day)s?$/;
 const TIME_OF_DAY = /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?$/;
 
 /**
- * Parses a time, seconds since 1970 as in Docker, or a duration before now. Returns undefined for invalid text.
- * "today" and "yesterday" begin at midnight in `zone`, and a time without a day is the last one that has passed there.
+ * Parses a time, seconds since 1970 as in Docker, or a duration before now. Returns undefined for invalid text. "today"
+ * and "yesterday" begin at midnight in `zone`, and a time of day without a date means its most recent occurrence in
+ * that zone.
  */
 export function momentOf(text: string, now: Millis, zone: Zone = ownZone): Millis | undefined {
-  const at = new Date(unchecked(text.trim(), now, zone)).getTime(); // NaN beyond the calendar, too
+  const at = new Date(unchecked(text.trim(), now, zone)).getTime(); // also NaN if out of range
   return Number.isNaN(at) ? undefined : at;
 }
 
@@ -44,7 +45,10 @@ function sinceMidnight(time: string): Millis {
   return ((hours * 60 + minutes) * 60 + seconds) * 1000;
 }
 
-/** `today`: that time on the zone's clocks. They may show it twice on a day, or skip it. */
+/**
+ * `today` is the local time on today's date, encoded as if it were UTC. With daylight saving, a local time may occur
+ * twice, or be skipped.
+ */
 function lastPassed(today: Millis, now: Millis, zone: Zone): Millis {
   const moments = [today - DAY, today].flatMap((local) => [reachedAt(zone, local), ...momentsOf(zone, local)]);
   return Math.max(...moments.filter((at) => at <= now));
@@ -57,7 +61,7 @@ export function spanOf(text: string): Millis | undefined {
   return nanos !== undefined && nanos >= 0 ? Number(days ?? 0) * DAY + nanos / 1e6 : undefined;
 }
 
-/** Like `parseTime`, but NaN for a day that its month does not have. `Date` takes February 31 for a day in March. */
+/** Like `parseTime`, but NaN for a day that its month does not have. `Date` treats February 31 as a day in March. */
 export function parseWrittenTime(text: string): Millis {
   const [, year, month, day] = (/^(\d{4})-(\d\d?)-(\d\d?)/.exec(text) ?? []).map(Number);
   const isReal = !year || !month || new Date(Date.UTC(year, month - 1, day)).getUTCDate() === day;

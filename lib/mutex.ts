@@ -1,4 +1,4 @@
-/** Runs asynchronous work one piece after the other, in the order of the calls. */
+/** Runs asynchronous functions one at a time, in the order of the calls. */
 export class Mutex {
   #last: Promise<unknown> = Promise.resolve();
 

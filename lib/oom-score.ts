@@ -5,7 +5,7 @@ import { trySystemCall } from './system-errors.js';
 const FILE = '/proc/self/oom_score_adj';
 const RESET_AND_EXEC = `{ echo 0 >${FILE}; } 2>/dev/null; exec "$@"`;
 
-/** Does nothing where the system has no such score, or refuses. */
+/** Does nothing if the system has no such score, or denies the change. */
 export function setOwnOomScore(score: number): void {
   trySystemCall(
     () => writeFileSync(FILE, String(score)),

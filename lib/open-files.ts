@@ -1,6 +1,6 @@
 /**
- * Divides the files that this process may open. Every connection is one, and a process that has none left cannot write
- * its state or accept its administrators.
+ * Divides this process's file descriptors among the kinds of connection. Every connection needs one, and a process that
+ * runs out cannot write its state or accept connections from administrators.
  */
 import { readFileSync } from 'node:fs';
 import { limits } from './limits.js';
@@ -9,8 +9,9 @@ import { limits } from './limits.js';
 const USUAL = 1024;
 
 /**
- * For each kind of connection: its limit, and the part of all files that it may take if that is less. The first group
- * is open to clients without credentials, and takes at most half of the files. The second is open to containers.
+ * For each kind of connection: its limit, and the share of all file descriptors that it may use if that is less. The
+ * first group is open to clients without credentials, and uses at most half of the descriptors. The second group is
+ * open to containers. "Strangers" are connections without a valid certificate or sign-in, and "page" is the web UI.
  */
 const SHARES = {
   handshakes: [limits.handshakes_max, 1 / 16],
@@ -19,9 +20,12 @@ const SHARES = {
   metrics: [limits.metrics_connections_max, 1 / 64],
   pageStrangers: [limits.page_strangers_max, 1 / 64],
   readOnlyIdle: [limits.read_only_idle_max, 1 / 32],
-  /** Each may need a second file, for its connection to the engine. */
+  /** Each request may need a second descriptor, for its connection to the engine. */
   readOnlyRequests: [limits.read_only_requests_max, 1 / 16],
-  /** Each needs three files if the task runs on this host: both ends of a tunnel, and a connection to the engine. */
+  /**
+   * Each log stream needs three descriptors if the task runs on this host: both ends of a tunnel, and a connection to
+   * the engine.
+   */
   readerTaskLogs: [limits.reader_task_logs_max, 1 / 16],
 
   nameConnections: [limits.name_connections_max, 1 / 64],
@@ -34,7 +38,7 @@ const SHARES = {
 
 let ofProcess: number | undefined;
 
-/** Returns how many connections of this kind may be open at once. `files`: how many files the process may open. */
+/** Returns how many connections of this kind may be open at once. `files` is the process's limit of open files. */
 export function connectionsMax(kind: keyof typeof SHARES, files = (ofProcess ??= readLimit())): number {
   const [most, share] = SHARES[kind];
   return Math.max(1, Math.min(most, Math.floor(files * share)));

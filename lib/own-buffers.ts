@@ -1,9 +1,12 @@
-/** A view keeps all the memory that it is a part of. So bytes that stay for long must have their own. */
+/**
+ * Avoids retaining large buffers by accident. A Buffer that is a view keeps its whole underlying ArrayBuffer alive, so
+ * long-lived bytes need their own memory.
+ */
 
 /**
- * Turns off the pool from which Node.js cuts small buffers, for the whole process. Its slabs have 8 KiB, or 64 KiB in
- * Node.js 24. Between two raft entries or network records, heartbeats use up a slab, so each of those would keep a
- * whole one. Without the pool, a buffer takes a quarter of a microsecond more.
+ * Disables the pool from which Node.js allocates small buffers, for the whole process. Its slabs have 8 KiB, or 64 KiB
+ * in Node.js 24. Heartbeats use up a slab between two raft entries or network records, so each entry or record would
+ * retain a whole slab. Without the pool, an allocation takes a quarter of a microsecond longer.
  */
 export function stopPoolingBuffers(): void {
   Buffer.poolSize = 0;

@@ -1,7 +1,10 @@
-/** Bytes that may be too many to allocate at once, or to work on in one turn of the event loop. */
+/**
+ * Byte sequences that are held as a list of pieces, because they may be too large to allocate at once, or to process in
+ * one turn of the event loop.
+ */
 import { nextTurn } from './clock.js';
 
-/** The bytes of all pieces, one after the other. The borders between them mean nothing. */
+/** The concatenation of all pieces. The boundaries between them have no meaning. */
 export type Pieces = readonly Uint8Array[];
 
 /** Copying, checksums and encryption take a few milliseconds for this much. */
@@ -9,7 +12,7 @@ const BULK_BYTES = 4 * 1024 * 1024;
 
 export const sizeOf = (pieces: Pieces): number => pieces.reduce((sum, { length }) => sum + length, 0);
 
-/** Returns the bytes from `start` up to `end`, or as many as there are. It copies nothing. */
+/** Returns the bytes from `start` up to `end`, or as many as there are, without copying. */
 export function piecesBetween(pieces: Pieces, start: number, end = Infinity): Pieces {
   const found: Uint8Array[] = [];
   let at = 0;
@@ -21,13 +24,13 @@ export function piecesBetween(pieces: Pieces, start: number, end = Infinity): Pi
   return found;
 }
 
-/** The same as a copy in one buffer, for short ranges. */
+/** Like `slicePieces`, but copies the bytes into one buffer. For short ranges. */
 export const bytesBetween = (pieces: Pieces, start: number, end: number): Buffer =>
   Buffer.concat(piecesBetween(pieces, start, end));
 
 /**
- * Passes the bytes to `take`, in parts of at most `bytesPerTurn`, none of them empty. Other events get their turn
- * whenever that much was passed, so fewer bytes never wait.
+ * Passes the bytes to `onPart`, in non-empty parts of at most `bytesPerTurn`. Yields to the event loop after every
+ * `bytesPerTurn` bytes, so a smaller input never yields.
  */
 export async function inTurns(
   pieces: Iterable<Uint8Array>,
@@ -50,7 +53,7 @@ export async function inTurns(
 /** Encoding or decoding objects takes some milliseconds for this much. */
 export const CODING_BYTES = 128 * 1024;
 
-/** Collects pieces that are encoded while they are read. */
+/** Collects the pieces from a source that encodes them lazily, and yields to the event loop in between. */
 export async function gathered(source: Iterable<Uint8Array>): Promise<Pieces> {
   const pieces: Uint8Array[] = [];
   await inTurns(source, (part) => pieces.push(part), CODING_BYTES);

@@ -1,4 +1,4 @@
-/** Random source as an argument: see Clock. */
+/** An injectable source of randomness, so that tests and the simulator are reproducible. */
 export interface Random {
   bytes(count: number): Uint8Array;
   /** Returns a whole number in [0, limit). */
@@ -7,7 +7,7 @@ export interface Random {
 
 const load = () => process.getBuiltinModule('node:crypto');
 let loaded: ReturnType<typeof load> | undefined;
-/** Loaded on demand. Few commands need it, and loading takes 4 ms. */
+/** node:crypto is loaded on demand. Few commands need it, and loading takes 4 ms. */
 const crypto = () => (loaded ??= load());
 
 /** Uses the operating system. Only this class is suitable for keys, tokens and ids of a real cluster. */
@@ -41,7 +41,7 @@ export class SeededRandom implements Random {
     return out;
   }
   int(limit: number): number {
-    // Without the uneven rest, which would make small numbers more frequent.
+    // Rejection sampling avoids the modulo bias, which would make small numbers more frequent.
     const bound = Math.floor(2 ** 32 / limit) * limit;
     for (;;) {
       const value = this.#uint32();

@@ -1,6 +1,6 @@
 import type { Clock, Millis } from './clock.js';
 
-/** The largest value noted in the last `span` milliseconds, or slightly longer. Used to estimate the next values. */
+/** The largest value recorded in the last `span` milliseconds, or slightly longer. Used to estimate the next values. */
 export class RecentMax {
   readonly #clock: Clock;
   readonly #span: Millis;
@@ -17,12 +17,12 @@ export class RecentMax {
     this.#turn();
     this.#now = Math.max(this.#now, value);
   }
-  /** Returns 0 if nothing was noted. */
+  /** Returns 0 if nothing was recorded. */
   get value(): number {
     this.#turn();
     return Math.max(this.#before, this.#now);
   }
-  /** Starts a new span when the current one has ended. The previous span is kept too. */
+  /** Starts a new window when the current window has ended. The previous window's maximum still counts. */
   #turn(): void {
     const age = this.#clock.monotonic() - this.#since;
     if (age < this.#span) return;

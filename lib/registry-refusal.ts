@@ -1,4 +1,7 @@
-/** Recognizes why a registry refused, in an engine's error. The wording depends on the engine's version and store. */
+/**
+ * Recognizes from an engine's error message why a registry has refused a pull. The wording depends on the engine's
+ * version and image store.
+ */
 
 /** The containerd store drops the code of a registry's error, such as "denied: ". So its messages are listed too. */
 const RATE_LIMIT = /toomanyrequests|too many requests|HTTP 429|pull rate limit|: rate exceeded/i;
@@ -11,5 +14,8 @@ const LOGIN = [
 /** Whether the registry has had too many requests from this address or login. */
 export const isRateLimited = (error: string): boolean => RATE_LIMIT.test(error);
 
-/** Whether the registry asks for a login, or for a better one. Many answer the same if they do not have the image. */
+/**
+ * Whether the registry requires a login, or rejects the given one. Many registries answer the same way if the image
+ * does not exist.
+ */
 export const wantsLogin = (error: string): boolean => LOGIN.some((words) => words.test(error));

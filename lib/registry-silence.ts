@@ -1,9 +1,9 @@
-/** Start or end of the errors of Go's network library if there is no answer. Engines pass them on unchanged. */
+/** Parts of the error messages of Go's network library when a host does not answer. Engines pass them on unchanged. */
 const UNANSWERED =
   /dial tcp|no such host|server misbehaving|i\/o timeout|connection refused|Client\.Timeout|TLS handshake timeout|network is unreachable|\bEOF\b/;
 /** End of an engine's error if a proxy answers in place of a registry that is down, such as ": 502 Bad Gateway". */
 const GATEWAY = /: 50[234] [A-Z][\w -]*$/;
-/** The registry's own error, as the containerd store words it. */
+/** The registry's own error, as the containerd store phrases it. */
 const UNAVAILABLE = /error from registry: .*unavailable/i;
 
 /** Whether an engine's error says that a registry did not answer, and not that it refused. */

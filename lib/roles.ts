@@ -1,4 +1,7 @@
-/** The roles of users. Each may do all that those before it may. model/access/table.ts says what that is. */
+/**
+ * The roles of users. Each role has all permissions of the roles before it. model/access/table.ts lists the
+ * permissions.
+ */
 export const ROLES = ['view', 'deploy', 'admin'] as const;
 
 export type Role = (typeof ROLES)[number];

@@ -16,8 +16,8 @@ const ALGORITHM = 'aes-256-gcm';
 let nonces = Buffer.alloc(0);
 
 /**
- * Returns a random nonce. It draws many at once, since each call of the random source costs about as much as sealing a
- * short text.
+ * Returns a random nonce. Nonces are generated in batches, since each call of the random source costs about as much as
+ * sealing a short text.
  */
 function newNonce(): Buffer {
   if (nonces.length === 0) nonces = randomBytes(NONCES_AT_ONCE * NONCE_BYTES);
@@ -27,8 +27,8 @@ function newNonce(): Buffer {
 }
 
 /**
- * Seals `plain`. `context` tells the purpose of the data. It is not stored, but the same one is needed to open the
- * data.
+ * Encrypts `plain`. `context` names the purpose of the data, and is authenticated but not stored: opening the data
+ * needs the same context.
  */
 export function seal(key: Uint8Array, context: string, plain: Uint8Array): Uint8Array {
   const nonce = newNonce();
@@ -53,7 +53,7 @@ export async function sealPieces(key: Uint8Array, context: string, plain: Pieces
   return [...sealed, cipher.final(), cipher.getAuthTag()];
 }
 
-/** The same for `openSealed`. */
+/** Like `openSealed`, for data that is too large for one turn of the event loop. */
 export async function openPieces(key: Uint8Array, context: string, sealed: Uint8Array): Promise<Pieces | undefined> {
   if (sealed.length < SEALED_BYTES_MORE) return undefined;
   const decipher = decipherOf(key, context, sealed);
@@ -74,7 +74,7 @@ function decipherOf(key: Uint8Array, context: string, sealed: Uint8Array): Decip
     .setAuthTag(sealed.subarray(-TAG_BYTES));
 }
 
-/** Ends the decryption. GCM holds back no bytes, so `final` only checks the tag. */
+/** Finishes the decryption. GCM buffers no bytes, so `final` only checks the tag. */
 function isAuthentic(decipher: DecipherGCM): boolean {
   try {
     decipher.final();

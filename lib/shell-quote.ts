@@ -2,7 +2,7 @@ const PLAIN = /^[\w./:,@%+-][\w./:,@%+=-]*$/;
 
 /**
  * Returns the text as one word of a command that users paste into a shell. Control characters are written as escapes
- * (`$'…'`), because we do not print them.
+ * (`$'…'`), because we never print raw control characters.
  */
 export function shellQuote(text: string): string {
   if (PLAIN.test(text)) return text;

@@ -1,6 +1,6 @@
 /**
- * Runs work once for all its callers, one run at a time. A call during a run gets the next run, which also sees
- * changes made since the current run began.
+ * Coalesces concurrent requests for the same work, and runs it one run at a time. A request during a run waits for the
+ * next run, so it also sees changes made since the current run began.
  */
 export class SingleFlight<T> {
   readonly #work: () => Promise<T>;
@@ -11,12 +11,12 @@ export class SingleFlight<T> {
     this.#work = work;
   }
 
-  /** Returns the result of a run that has not started yet. */
+  /** Requests a run, and returns its result. That run starts after this call. */
   ask(): Promise<T> {
     this.#next ??= this.#begin();
     return this.#next;
   }
-  /** Resolves when all runs requested so far have ended or failed. */
+  /** Resolves when all runs requested so far have succeeded or failed. */
   async settled(): Promise<void> {
     await Promise.allSettled([this.#next]);
     await this.#last;

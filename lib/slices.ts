@@ -1,23 +1,24 @@
 /**
- * Long work in slices, with turns of the event loop between them: raft's heartbeats share the thread.
+ * Cooperative time slicing: long work yields to the event loop between slices, since raft's heartbeats share the
+ * thread.
  *
- * Slices are measured in time, so they also fit a slow machine. Only the time inside the steps counts. Virtual time
- * stands still there, so a simulation never pauses, and stays the same for its seed.
+ * Slices are measured in time, so they also suit a slow machine. Only the time spent inside the steps counts. Virtual
+ * time stands still during a step, so a simulation never pauses, and stays deterministic.
  */
 import { nextTurn, type Clock, type Millis } from './clock.js';
 
-/** Several works may take a slice in the same turn. */
+/** The length of a slice. Several pieces of work may each take a slice in the same turn of the event loop. */
 export const SLICE_MS: Millis = 5;
 /**
- * A turn accepts only one connection, and writes one message to each gRPC stream. So the network gets several turns
- * for each slice. One in which nothing happens takes microseconds.
+ * A turn of the event loop accepts only one connection, and writes one message to each gRPC stream. So the network gets
+ * several turns for each slice. An idle turn takes microseconds.
  */
 const TURNS_BETWEEN = 4;
 
-/** Work that may pause wherever it yields. All that it reads may have changed after a `yield`. */
+/** Work that may be paused wherever it yields. Any state that it reads may have changed after a `yield`. */
 export type Steps<Result = void> = Generator<undefined, Result, undefined>;
 
-/** Tells when work that runs step by step must wait for `nextTurn`. */
+/** Measures the time spent in the steps of some work, and says when the work must pause for the event loop. */
 export class Slicer {
   readonly #clock: Pick<Clock, 'monotonic'>;
   readonly #slice: Millis;
@@ -27,7 +28,7 @@ export class Slicer {
     this.#clock = clock;
     this.#slice = slice;
   }
-  /** Of an asynchronous step, only the part before its first `await` counts. */
+  /** Runs and times one step. For an asynchronous step, only the part before its first `await` counts. */
   step<Result>(run: () => Result): Result {
     const start = this.#clock.monotonic();
     const result = run();
@@ -44,7 +45,7 @@ export class Slicer {
   }
 }
 
-/** The first slice runs at once. Rejects with the signal's reason if it was aborted in a pause. */
+/** The first slice runs at once. Rejects with the signal's reason if it was aborted during a pause. */
 export async function inSlices<Result>(
   steps: Steps<Result>,
   clock: Pick<Clock, 'monotonic'>,
@@ -60,7 +61,7 @@ export async function inSlices<Result>(
   }
 }
 
-/** For work that is known to be short, or that has the thread to itself. */
+/** Runs all steps without pausing. For work that is known to be short, or that has the thread to itself. */
 export function atOnce<Result>(steps: Steps<Result>): Result {
   for (;;) {
     const step = steps.next();
@@ -68,7 +69,7 @@ export function atOnce<Result>(steps: Steps<Result>): Result {
   }
 }
 
-/** Visits the items in a step each. They are listed at the first step, so their source may change meanwhile. */
+/** Visits one item in each step. The items are copied in the first step, so their source may change meanwhile. */
 export function* eachInSteps<Item>(items: Iterable<Item>, visit: (item: Item) => void): Steps {
   for (const item of [...items]) {
     visit(item);
@@ -76,7 +77,7 @@ export function* eachInSteps<Item>(items: Iterable<Item>, visit: (item: Item) =>
   }
 }
 
-/** The same for `map`. */
+/** Like `forEachInSteps`, but collects the results. */
 export function* mapInSteps<From, To>(items: Iterable<From>, convert: (item: From) => To): Steps<To[]> {
   const all: To[] = [];
   yield* eachInSteps(items, (item) => all.push(convert(item)));

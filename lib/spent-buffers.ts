@@ -1,6 +1,6 @@
 /**
- * Frees the buffers of a long stream early. They are outside of the heap, and a stream creates little else. So V8 lets
- * tens of megabytes of them pile up, and then collects the whole heap.
+ * Frees the buffers of a long stream early, by triggering a minor garbage collection. Buffers are outside the heap, and
+ * a stream allocates little else. So V8 would let tens of megabytes of them pile up, and then collect the whole heap.
  */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';

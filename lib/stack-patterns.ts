@@ -1,12 +1,14 @@
-/** A grant names each of its stacks, or all whose names begin alike: "pr-*". Pure. */
+/**
+ * Matches stack names against an access grant, which lists stacks by name or by a prefix pattern such as "pr-*". Pure.
+ */
 
 /**
- * A pattern has no "_". With "shop_*", its holder could create the stack "shop_db", and so own the volume "shop_db_data"
- * of the stack "shop". It ends in "-*", since "pr*" would match "prod".
+ * A pattern must not contain "_": with "shop_*", the grant's holder could create the stack "shop_db", and so own the
+ * volume "shop_db_data" of the stack "shop". A pattern must end in "-*", since "pr*" would match "prod".
  */
 export const isStackPattern = (text: string): boolean => /^[a-zA-Z0-9][a-zA-Z0-9-]{0,61}-\*$/.test(text);
 
-/** A holder chooses the names that a pattern matches, so they must be valid. */
+/** The holder of a grant chooses the stack names that match its pattern, so those names must be validated. */
 const NAME = /^[\w-]{1,128}$/;
 
 export const coversStack = (granted: readonly string[], stack: string): boolean =>

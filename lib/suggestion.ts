@@ -9,7 +9,7 @@ const KNOWN_MAX = 2_000;
 /** Returns `: did you mean "web"?`, or "" if no known word is similar. */
 export const suggestion = (word: string, known: Iterable<string>): string => question(nearest(word, known));
 
-/** Returns the known words that `suggestion` names. */
+/** Returns the known words that are most similar to `word`. */
 export function nearest(word: string, known: Iterable<string>): string[] {
   const most = word.length < 2 ? 0 : Math.min(WRONG_MAX, Math.max(1, Math.floor(word.length / 3)));
   let near: string[] = [];
@@ -74,7 +74,7 @@ const digitsOf = (text: string): string => text.replace(/\D/g, '');
 
 /**
  * Returns the number of missing, additional, wrong and swapped letters (optimal string alignment). The result is exact
- * up to `most`, and otherwise greater than `most`: only cells of the table near its diagonal are computed.
+ * up to `maxDistance`, and otherwise greater than that: only cells of the table near its diagonal are computed.
  */
 function distance(a: string, b: string, most: number): number {
   let before: number[] = [];

@@ -1,6 +1,6 @@
-/** Tells failures of the host, which may pass, from mistakes of this program, which end it. */
+/** Distinguishes failed system calls, which may be temporary, from bugs in this program, which must crash it. */
 
-/** Returns what `call` returns, or what `otherwise` does if a system call has failed. Throws all other errors. */
+/** Returns the result of `call`, or that of `onFailure` if a system call has failed. Rethrows all other errors. */
 export function trySystemCall<Result, Fallback>(
   call: () => Result,
   otherwise: (error: Error) => Fallback,

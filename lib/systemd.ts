@@ -1,8 +1,11 @@
-/** Asks systemd about the host and its units. */
+/** Queries systemd about the host and its units. */
 import { existsSync } from 'node:fs';
 import type { Millis } from './clock.js';
 
-/** Runs a program, and ends it after `timeout`. Never rejects. `code` is undefined if it did not run to its end. */
+/**
+ * Runs a program, and kills it after `timeout`. Never rejects. `code` is undefined if the program did not exit by
+ * itself.
+ */
 export type RunProgram = (
   program: string,
   args: readonly string[],
@@ -16,14 +19,14 @@ export const SYSTEMD_ANSWER: Millis = 5_000;
 /** Whether systemd runs this host (sd_booted(3)). */
 export const hasSystemd = (): boolean => existsSync('/run/systemd/system');
 
-/** Returns the answer of `systemctl is-system-running`, which is any text on a host without systemd. */
+/** Returns the output of `systemctl is-system-running`. On a host without systemd, that may be any text. */
 export async function systemState(run: RunProgram): Promise<string> {
   return (await run('systemctl', ['is-system-running'], '', SYSTEMD_ANSWER)).output.trim();
 }
 export const isShuttingDown = (state: string): boolean => state === 'stopping';
 export const staysUp = (state: string): boolean => ['running', 'degraded', 'starting'].includes(state);
 
-/** Returns properties of each unit, in the order of `units`. Returns no units if systemd gives no answer. */
+/** Returns properties of each unit, in the order of `units`. Returns no units if systemctl fails. */
 export async function unitProperties(
   run: RunProgram,
   units: readonly string[],

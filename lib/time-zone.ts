@@ -1,21 +1,21 @@
 /**
- * Time zones, by the rules that are built into Node.js. No zone changes its clocks twice within two days, or by more
- * than a day.
+ * Time zones, by the rules that are built into Node.js. The code assumes that no zone changes its clocks twice within
+ * two days, or by more than a day.
  */
 import { DAY, rfc3339, type Millis } from './clock.js';
 
-/** Returns how far the clocks of a zone are ahead of UTC at a moment. */
+/** A time zone, as a function that returns its offset from UTC at an instant. */
 export type Zone = (at: Millis) => Millis;
 
 /** The zone of this process, or of this browser. */
 export const ownZone: Zone = (at) => -new Date(at).getTimezoneOffset() * 60_000;
 
-/** Returns "+01:00" for clocks that are an hour ahead of UTC, and "" for those of UTC. */
+/** Returns "+01:00" for an offset of one hour, and "" for UTC. */
 export const offsetText = (ahead: Millis): string =>
   ahead === 0 ? '' : `${ahead < 0 ? '-' : '+'}${rfc3339(Math.abs(ahead)).slice(11, 16)}`;
 
 const OFFSET = /GMT([+-])(\d\d):(\d\d)(?::(\d\d))?$/;
-/** By names in lower case, of which there are a few hundred. A format is expensive to create. */
+/** Keyed by lower-case name, of which there are only a few hundred. An Intl.DateTimeFormat is expensive to create. */
 const known = new Map<string, Zone>([['utc', () => 0]]);
 
 /** Returns undefined if Node.js knows no such zone. */
@@ -40,15 +40,15 @@ function load(timeZone: string): Zone | undefined {
 }
 
 /**
- * Returns the moments at which the zone's clocks show a time, in their order: none if they skip it, and two if they are
- * set back over it. `local`: the time on these clocks, counted as if it were UTC.
+ * Returns the instants at which the zone has this local time, in order: none if daylight saving skips it, and two if it
+ * is repeated. `local` is the local time, encoded as if it were UTC.
  */
 export function momentsOf(zone: Zone, local: Millis): Millis[] {
   const offsets = new Set([zone(local - DAY), zone(local + DAY)]);
   return [...offsets].map((offset) => local - offset).filter((at) => at + zone(at) === local);
 }
 
-/** Returns the moment at which the zone's clocks first show a time, or jump over it. */
+/** Returns the instant at which the zone's clocks first reach this local time, or jump over it. */
 export function reachedAt(zone: Zone, local: Millis): Millis {
   const [first] = momentsOf(zone, local);
   if (first !== undefined) return first;

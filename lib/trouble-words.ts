@@ -1,7 +1,10 @@
-/** The words about a trouble that `swarm status` and the page share. */
+/** Formats the problems that `swarm status` and the web UI show. */
 import { parseTime, type Millis } from './clock.js';
 
-/** Returns what a problem's text adds to the title above it. An alert has the whole text, which must stand alone. */
+/**
+ * Returns a problem's text without the title that is shown above it. The stored text repeats the title, since an alert
+ * must make sense alone.
+ */
 export function beyondTitle(title: string, text: string): string {
   if (!text.startsWith(title)) return text;
   const rest = text.slice(title.length);
@@ -12,7 +15,7 @@ export function beyondTitle(title: string, text: string): string {
     .replace(/^ \((.*)\)(?=$|\. )/, '$1');
 }
 
-/** Returns "for 5 minutes", or "for 70 seconds, until 2 minutes ago". Its `since` must be known. */
+/** Returns "for 5 minutes", or "for 70 seconds, until 2 minutes ago". `since` must not be empty. */
 export function lastingText(
   { since, until }: { since: string; until: string },
   now: Millis,

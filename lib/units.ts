@@ -10,7 +10,8 @@ const nanoseconds = new Map<string, bigint>([
   ['m', 60_000_000_000n],
   ['h', 3_600_000_000_000n],
 ]);
-// Escaped, since one character beyond Latin-1 doubles the memory that the source of its whole chunk takes.
+// The micro signs are escaped, since one character beyond Latin-1 doubles the memory for the source of the whole bundle
+// chunk.
 const durationPart = /(\d+(?:\.\d*)?|\.\d+)(ns|us|\u00b5s|\u03bcs|ms|s|m|h)/y;
 
 /** Parses "1m30s", "1.5h" or "300ms" (Go's time.ParseDuration). Returns nanoseconds. */
@@ -52,8 +53,8 @@ export const formatMillis = (ms: number): string => formatDuration(ms * 1e6);
 const sizeUnits = ['b', 'k', 'm', 'g', 't', 'p'];
 
 /**
- * Parses "64M", "1.5GiB", "512kb" or "1024". Returns bytes. Units are powers of 1024, in any case (docker/go-units
- * RAMInBytes).
+ * Parses "64M", "1.5GiB", "512kb" or "1024". Returns bytes. Units are powers of 1024, and case-insensitive
+ * (docker/go-units RAMInBytes).
  */
 export function parseBytes(text: string): number | undefined {
   const [, amount, unit = 'b'] = /^(\d+(?:\.\d*)?|\.\d+) ?(b|[kmgtp](?:b|ib)?)?$/i.exec(text) ?? [];
@@ -68,10 +69,13 @@ export function formatSize(bytes: number): string {
   return power > 0 ? `${bytes / 1024 ** power}${sizeUnits[power]?.toUpperCase()}` : String(bytes);
 }
 
-/** Whether these are so few bytes that the user has forgotten a unit: "512" stands for "512m". */
+/** Whether a memory size is so small that the user has probably forgotten the unit, as in "512" for "512m". */
 export const lacksUnit = (memory: number): boolean => memory > 0 && memory < 100_000;
 
-/** Parses a number of CPUs such as "0.5". Returns billionths, and undefined for anything finer. */
+/**
+ * Parses a number of CPUs such as "0.5". Returns billionths of a CPU, or undefined if the value is more precise than
+ * that.
+ */
 export function parseCpus(text: string): number | undefined {
   if (!/^(\d+(\.\d{0,9}0*)?|\.\d{1,9}0*)$/.test(text)) return undefined;
   const nano = scaled(text, 1_000_000_000n);

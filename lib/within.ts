@@ -1,4 +1,4 @@
-/** Waits that end early. */
+/** Timeouts and cancellation for promises. */
 import { sleep, type Clock, type Millis } from './clock.js';
 
 /** Whether `done` resolves within `timeout`. Rejects if `done` rejects. */
@@ -6,7 +6,7 @@ export async function resolvesWithin(clock: Clock, timeout: Millis, done: Promis
   const stop = new AbortController();
   const late = sleep(clock, timeout, stop.signal).then(
     () => false,
-    () => true, // only the abort below rejects it, when `done` has won
+    () => true, // rejected only by the abort below, after `done` has won
   );
   try {
     return await Promise.race([done.then(() => true), late]);
@@ -27,12 +27,12 @@ export function unlessAborted<Result>(work: Promise<Result>, signal: AbortSignal
 
 export interface TimeLimit {
   ms: Millis;
-  /** Makes the reason of the abort after `ms`. */
+  /** Creates the abort reason for a timeout. */
   late?: () => Error;
   signal?: AbortSignal | undefined;
 }
 
-/** Runs `work` with a signal that is aborted with `signal`, or after `ms`. */
+/** Runs `work` with a signal that is aborted when `signal` is, or after `ms`. */
 export async function inTime<Result>(
   clock: Clock,
   { ms, late, signal }: TimeLimit,

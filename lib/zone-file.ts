@@ -7,7 +7,7 @@ const TYPE_BYTES = 6;
 
 /** Returns undefined if the file is damaged, or has a form that today's zones do not use. */
 export function parseZoneFile(file: Buffer): Zone | undefined {
-  const second = blockAt(file, 0, 4)?.end; // the first block is for readers with times of 32 bits
+  const second = blockAt(file, 0, 4)?.end; // the first block has 32-bit times, for old readers
   const block = second === undefined ? undefined : blockAt(file, second, 8);
   if (!block) return undefined;
   const { start, changeCount, typeCount, end } = block;

@@ -1,4 +1,8 @@
-/** Joins the two halves of serving agents: this manager's sessions, and the dispatcher that runs while it leads. */
+/**
+ * Connects the two components that serve agents: the sessions of the agents that are connected to this manager, and the
+ * dispatcher, which runs only while this manager is the leader. Sessions relay their agents' messages to the leader's
+ * dispatcher over a link, which is in-process if this manager leads.
+ */
 import type { ManagerMessageInput } from '../proto/gen/swarm/v1/ManagerMessage.js';
 import { Dispatcher, type DispatcherOptions } from './cluster/dispatcher/dispatcher.js';
 import { dialHere, type Dial } from './cluster/sessions/link.js';
@@ -14,7 +18,10 @@ export type AgentLinksOptions = Omit<DispatcherOptions, 'projection' | 'period' 
 export interface AgentLinks {
   sessions: Sessions;
   dispatcher: Dispatcher;
-  /** Sends a message to a node by the shortest way. Returns false if this manager knows none. */
+  /**
+   * Sends a message to a node: over its session if this manager has it, or else through the dispatcher. Returns false
+   * if there is no route to the node.
+   */
   sendTo: (nodeId: string, message: ManagerMessageInput) => boolean;
 }
 

@@ -1,4 +1,4 @@
-/** The side of a manager that agents talk to: their sessions, their log lines, and tunnels to their nodes. */
+/** The parts of a manager that agents talk to: their sessions, their task logs, and tunnels to their nodes. */
 import { BUILD } from '../lib/version.js';
 import type { TaskContainers } from '../model/cluster-api.js';
 import { Dispatcher as DispatcherService, Relay, Tunnels as TunnelsService } from '../proto/load.js';
@@ -24,17 +24,22 @@ import type { Store } from './store/types.js';
 
 export interface AgentSide {
   dispatcher: Dispatcher;
+  /** The resource usage that nodes have reported in the last minutes. */
   recentUse: RecentUse;
+  /** Network diagnostics that the leader runs on all nodes. */
   questions: NodeQuestions;
+  /** Opens a tunnel to a node. */
   dial: TaskContainers['dial'];
+  /** Reads the logs of tasks. */
   lines: TaskLines;
+  /** Audit events for access to containers, such as `swarm exec`. */
   visits: AuditEvents;
-  /** Call it before this manager may lead. */
+  /** Must be called before this manager can become the leader. */
   start: () => void;
   close: () => void;
 }
 
-/** Creates the parts, and adds their services to the server. */
+/** Creates the components, and adds their gRPC services to the server. */
 export function serveAgents(options: ManagerOptions, foundation: Foundation, asLeader: LoopOptions): AgentSide {
   const { transport: dialer, advertiseAddr, clock, random, log } = options;
   const { raft, store, server, usage, leaderAddr, barrier } = foundation;
@@ -59,8 +64,8 @@ export function serveAgents(options: ManagerOptions, foundation: Foundation, asL
   const visits = new AuditEvents({ store, dialer, advertiseAddr, log });
   const dial: TaskContainers['dial'] = (nodeId, signal) => tunnels.dial(nodeId, signal);
   const published = new PublishedLines({ store, random, agents });
-  // A manager's host is the one it advertises. The source address of its agent's connections varies:
-  // loopback to the manager on the same host, perhaps another interface to other managers.
+  // For a manager, use the host that it advertises. The source address of its agent's connections varies: loopback to
+  // the manager on the same host, and perhaps another interface to other managers.
   const hostOf = (nodeId: string): string | undefined => {
     const addr = nodeId === identity.current.nodeId ? advertiseAddr : managerAddr(store.view, nodeId);
     return addr === undefined ? undefined : parseAddr(addr).host;
@@ -95,7 +100,9 @@ export function serveAgents(options: ManagerOptions, foundation: Foundation, asL
   };
 }
 
-/** Reads each task's lines in the way that its node's version supports. */
+/**
+ * Reads each task's logs in the way that its node's version supports: through a tunnel, or published by an older agent.
+ */
 const linesOf = (store: Store, today: TaskLines, earlier: TaskLines): TaskLines => ({
   read: (task, ...rest) =>
     (store.view.nodes.get(task.node_id)?.description?.tunnels ? today : earlier).read(task, ...rest),

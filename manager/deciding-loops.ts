@@ -17,7 +17,7 @@ import { RunReconciler } from './services/runs/reconciler.js';
 import { Scheduler } from './services/scheduler/scheduler.js';
 import type { LeaderLoop } from './store/types.js';
 
-/** The leader's loops that call nobody but the store, in the order in which they start. */
+/** Creates the leader's loops that need only the store, in the order in which they start. */
 export const decidingLoops = (options: OrchestratorOptions & DeployerOptions): LeaderLoop[] => [
   new Orchestrator(options),
   new Allocator(options),

@@ -29,17 +29,17 @@ export interface Foundation extends OpenedGroup {
   usage: UsageHistory;
   /** Aborted when the manager stops. */
   stopping: AbortController;
-  /** Starts to serve, unless it does already. */
+  /** Starts the server, unless it is already listening. */
   listen: () => Promise<void>;
-  /** Resolves once this manager's store has everything that was committed before the call. */
+  /** The read barrier: resolves once this manager's store has applied everything that was committed before the call. */
   barrier: () => Promise<void>;
   /** Returns host:port of a manager. */
   addressOf: (nodeId: string) => string | undefined;
-  /** Returns host:port of the leader. Undefined: this manager leads, or there is no leader. */
+  /** Returns host:port of the leader, or undefined if this manager is the leader or there is none. */
   leaderAddr: () => string | undefined;
 }
 
-/** Throws the errors of `openGroup`, and leaves nothing open then. */
+/** Throws the errors of `openGroup`, after closing everything that was opened. */
 export async function openFoundation(options: ManagerOptions): Promise<Foundation> {
   const { disk, transport: dialer, start, advertiseAddr, clock, random, log, onFatal, signal } = options;
   const store = new MemoryStore({ clock, check: writeCheck(knownFeatures) });
@@ -95,6 +95,10 @@ export async function openFoundation(options: ManagerOptions): Promise<Foundatio
   }
 }
 
+/**
+ * Returns the checks by which the server authorizes a calling node: whether it was removed or demoted, and whether it
+ * may read.
+ */
 function standingsIn(store: Store, group: { leads: () => boolean; membership: () => Membership }): Standings {
   const departed = new Departed(store);
   // Only the leader knows all removed nodes. Another manager may not have received a new node yet.

@@ -50,19 +50,22 @@ import { volumeLoops } from './volume-loops.js';
 interface Parts {
   foundation: Foundation;
   agents: AgentSide;
-  /** Its store writes only during `term`. */
+  /** Options whose store accepts writes only while `term` is current. */
   asLeader: LoopOptions;
   term: LeaderTerm;
   callNode: CallNode;
   images: Images;
   pulls: { engines: PullEngines; sources: ImageSources };
   filesets: Filesets;
+  /** Knows when this manager last had a leader, which dates an outage of the cluster. */
   contact: Contact;
+  /** Tracks for how long the leader has seen each health problem. */
   seen: Sightings;
+  /** Creates a backup of the managers' state. */
   backup: () => Promise<Pieces>;
 }
 
-/** All loops of the leader, in the order in which they start. */
+/** Creates all loops of the leader, in the order in which they start. */
 export function leaderLoops(options: ManagerOptions, parts: Parts): LeaderLoop[] {
   const { transport, registry, advertiseAddr, clock, log } = options;
   const { foundation, agents, asLeader, term, callNode, images, pulls, filesets, contact, seen, backup } = parts;

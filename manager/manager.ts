@@ -1,10 +1,10 @@
 /**
- * One manager: the replicated store, the API on it, and the loops that decide while it leads.
+ * A manager: the replicated store, the API that it serves, and the loops that run while it is the leader.
  *
- * Owns: the raft member and its storage, the server on the cluster port. Watches: its leadership, and whether it is
- * still a member.
- * Writes: only through the loops and the API. Never: runs a loop while it does not lead; needs other managers to start,
- * except when it joins the group.
+ * - Owns: the raft member and its storage, and the server on the cluster port.
+ * - Watches: its leadership, and whether it is still a member.
+ * - Writes: only through the loops and the API.
+ * - Never: runs a loop while it is not the leader; needs other managers to start, except when it joins the raft group.
  */
 import type { Cancel, Millis } from '../lib/clock.js';
 import { messageOf } from '../lib/errors.js';
@@ -65,7 +65,7 @@ import { supplyResticImage } from './services/pulls/restic-image.js';
 import { ImageSources } from './services/pulls/sources.js';
 import { patientProposer } from './store/proposer.js';
 
-/** Time that running calls get to finish when the manager stops. */
+/** The grace period for calls in progress when the manager stops. */
 const CLOSE_GRACE_MS = 1_000;
 
 export class Manager {
@@ -73,17 +73,17 @@ export class Manager {
   readonly api: ClusterApi;
   readonly control: ControlHandlers;
   /**
-   * Issues a new certificate for this manager from its own CA. Does not depend on the present certificate, which may
+   * Issues a new certificate for this manager from its own CA. Does not depend on the current certificate, which may
    * have expired.
    */
   readonly renewCertificate: (csr: Buffer) => ReturnType<typeof renewOwnCertificate>;
-  /** What nodes and tasks have used in the last minutes. Empty while this manager does not lead. */
+  /** The resource usage of nodes and tasks in the last minutes. Empty while this manager is not the leader. */
   readonly recentUse: RecentUse;
-  /** What they have used in the last weeks. */
+  /** The history of resource usage in the last weeks. */
   readonly usage: UsageHistory;
-  /** What its metrics read. */
+  /** The sources of this manager's Prometheus metrics. */
   readonly probe: Probe;
-  /** What the page needs besides the control API. Both work without a majority. */
+  /** What the web UI needs besides the control API: sign-ins and its certificates. Both work without a quorum. */
   readonly signIns: SignIns;
   readonly pageCertificates: PageCertificates;
   readonly #options: ManagerOptions;
@@ -101,10 +101,10 @@ export class Manager {
   #untold: Cancel = () => undefined;
 
   /**
-   * Starts a manager, and resolves when it serves. With a raft log, or when it founds a group, it waits for no other
-   * manager. Otherwise the leader must admit it first. If that takes more than some seconds, it rejects and may be
-   * tried again. Throws MANAGER_UNREACHABLE, MANAGER_EXPELLED, ROLE_REFUSED, NODE_REMOVED, LIMIT_REACHED, UNREACHABLE,
-   * RAFT_*, ADDRESS_IN_USE; and CANCELLED when `signal` was aborted.
+   * Starts a manager, and resolves when it serves. If it has a raft log, or creates a new cluster, it does not wait for
+   * other managers. Otherwise the leader must admit it first. If that takes more than a few seconds, the call rejects
+   * and may be retried. Throws MANAGER_UNREACHABLE, MANAGER_EXPELLED, ROLE_REFUSED, NODE_REMOVED, LIMIT_REACHED,
+   * UNREACHABLE, RAFT_*, ADDRESS_IN_USE; and CANCELLED if `signal` is aborted.
    */
   static async open(options: ManagerOptions): Promise<Manager> {
     const { clock, start } = options;
@@ -130,8 +130,9 @@ export class Manager {
     const { identity } = dialer;
     const { view } = store;
     const term = new LeaderTerm();
-    // A single manager leads from its start, so no write has waited for an election.
-    // Otherwise the agents of the last leader go first too: the loops' first pass would slow down their handshakes.
+    // After an election, the loops wait for pending writes, and for the previous leader's agents to reconnect: the
+    // loops' first pass would slow down their handshakes. A single manager is the leader from its start, so nothing has
+    // waited.
     const startDelay = (): Millis =>
       raft.status().membership.members.length > 1 ? WRITES_FIRST + returnWithin(view) : 0;
     const asLeader = { store: store.asLeader(() => term.assertCurrent()), clock, random, log, onFatal, startDelay };
@@ -147,7 +148,7 @@ export class Manager {
     const images = new Images({ ...reach, disk, registry, store, nodeId, clock, random, log, onFatal });
     const engines = pullEngines(images.cache.supply, (load) => visits.noteLoad(load));
     const pulls = { engines, sources: new ImageSources({ store, clock, log, engines, callNode: calls }) };
-    // A simulation replaces the calls, and has no tunnels to inspect images through.
+    // A simulation replaces `callNode`, and has no tunnels through which images could be inspected.
     const callNode = guardingPasswords(store, options.callNode ?? supplyResticImage(pulls.sources, calls));
     const filesets = new Filesets({ folder: disk.filesetsFolder, store, dialer, barrier, clock, log });
     const parts = { foundation, agents, asLeader, term, callNode, images, pulls, filesets, contact, seen, backup };
@@ -199,6 +200,7 @@ export class Manager {
     server.addService(Raft.service, raftTransport.handlers);
   }
 
+  /** This manager's role in the raft group, as far as it knows. */
   get standing(): Standing {
     const { id, role, leader, membership } = this.#foundation.raft.status();
     return {
@@ -208,7 +210,7 @@ export class Manager {
       managers: membership.members.length,
     };
   }
-  /** Resolves once this manager is a full member of the group. */
+  /** Resolves once this manager is a voting member of the raft group. */
   voting(): Promise<void> {
     return new Promise((resolve) => {
       const cancel = this.#foundation.raft.onMembership(() => {
@@ -220,8 +222,8 @@ export class Manager {
   }
 
   /**
-   * Returns everything that the cluster has acknowledged, as a file (proto/backup-file.ts). Throws the errors of
-   * `barrier`, and LIMIT_REACHED.
+   * Returns all committed state as a backup file (proto/backup-file.ts). Throws the errors of `barrier`, and
+   * LIMIT_REACHED.
    */
   async backup(): Promise<Pieces> {
     const { transport, clock } = this.#options;
@@ -230,8 +232,8 @@ export class Manager {
   }
 
   /**
-   * Hands over the leadership if it has it, which saves the others an election of up to a second. Then accepts no new
-   * work, stops the loops, ends the calls and closes the log.
+   * Transfers the leadership if this manager has it, which saves the others an election of up to a second. Then stops
+   * accepting work, stops the loops, ends the calls and closes the raft log.
    */
   async close(): Promise<void> {
     const { raft, raftTransport, server, stopping, timeline, usage } = this.#foundation;
@@ -274,9 +276,9 @@ export class Manager {
   }
 
   /**
-   * Reports the roots also while this node's agent has no session that would deliver them: a manager needs them to
-   * verify its peers. Also stops a manager that finds a level above its own in the log, after it went back to this
-   * version.
+   * Reports the root certificates from the store, since a manager needs them to verify its peers even while its agent
+   * has no session that would deliver them. Also stops a manager that was downgraded and finds a feature level above
+   * its own in the log.
    */
   #followCluster(): void {
     const { store } = this.#foundation;
@@ -296,7 +298,7 @@ export class Manager {
     tell();
   }
 
-  /** Raft gives up a transfer after an election timeout, less than a second. */
+  /** Raft abandons a transfer after an election timeout, so this takes less than a second. */
   async #handOver(): Promise<void> {
     const { raft, store, addressOf } = this.#foundation;
     if (raft.status().role !== 'leader') return;

@@ -10,18 +10,16 @@ import type { StoreChange } from './store/types.js';
 
 export interface ManagerOptions {
   disk: ManagerDisk;
-  /** Also says which node this is. */
+  /** Also provides this node's identity. */
   transport: ClusterTransport;
-  /** Seals this manager's files. */
+  /** The keys that encrypt this manager's files. */
   keys: ManagerKeys;
   /** host:port at which others reach this manager. */
   advertiseAddr: string;
   clock: Clock;
   random: Random;
   log: Log;
-  /**
-   * Called once when the manager cannot continue. The process should end, and its next start replays what is stored.
-   */
+  /** Called once when the manager cannot continue. The process should exit; its next start replays the stored log. */
   onFatal: (error: unknown) => void;
   /**
    * Called once when this manager is no longer a member of the raft group. The caller must close it and remove its raft
@@ -29,35 +27,38 @@ export interface ManagerOptions {
    */
   onRemoved: () => void;
   /**
-   * Called with the root certificates in this manager's store (PEM, the signing one first), at the start and at each
-   * change. They may be out of date while a log is replayed.
+   * Called with the root certificates in this manager's store (PEM, the signing certificate first), at the start and
+   * after each change. They may be stale while a log is replayed.
    */
   onRoots: (roots: string) => void;
   start: ManagerStart;
   registry: Registry;
-  /** Asks nodes for work on their volumes. Default: through tunnels. */
+  /** Calls a node, for example for work on its volumes. Default: through tunnels. */
   callNode?: CallNode;
-  /** Cancels an `open` that waits to be admitted. */
+  /** Cancels a `Manager.open` that is waiting to be admitted to the raft group. */
   signal?: AbortSignal;
 }
 
-/** How a manager gets its copy of the cluster's state. `via`: addresses (host:port) of managers to ask, best first. */
+/**
+ * How a manager gets its copy of the cluster's state. `via` returns the addresses (host:port) of the managers to
+ * contact, in order of preference.
+ */
 export type ManagerStart =
-  /** Creates a cluster whose state begins with `seed`. Refused if there is a log already. */
+  /** Founds a new cluster whose initial state is `seed`. Fails if there is a raft log already. */
   | { kind: 'found'; seed: readonly StoreChange[] }
-  /** Has no log yet, and asks to join the raft group. */
+  /** The manager has no log yet, and asks to join the raft group. */
   | { kind: 'join'; via: () => readonly string[] }
-  /** Continues with its log, or joins again if it has none. */
+  /** The manager continues with its log, or joins again if it has none. */
   | { kind: 'resume'; via: () => readonly string[] };
 
-/** This manager's standing among the managers, as far as it knows. */
+/** This manager's status in the raft group, as far as it knows. */
 export interface Standing {
-  /** It leads. */
+  /** Whether this manager is the leader. */
   leader: boolean;
-  /** It knows a leader that a majority follows. */
+  /** Whether this manager knows a leader that a majority follows. */
   quorum: boolean;
-  /** It is a full member of the group. Otherwise it still copies the state, or is leaving. */
+  /** Whether this manager is a voting member. Otherwise it is still copying the state, or is leaving. */
   voter: boolean;
-  /** Number of managers that vote. */
+  /** The number of voting managers. */
   managers: number;
 }

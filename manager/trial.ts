@@ -1,6 +1,6 @@
 /**
- * A manager on which commands can be tried. It has the control API, the store and the allocator of a real one, so it
- * refuses the same. But its state is only in memory, and it runs no tasks and connects to nothing.
+ * A manager for dry runs of commands. It has the control API, the store and the allocator of a real manager, so it
+ * rejects the same requests. But its state is only in memory, it runs no tasks, and it connects to nothing.
  */
 import { swarmError } from '../lib/errors.js';
 import { newId } from '../lib/id.js';
@@ -28,7 +28,7 @@ interface Options extends Omit<LoopOptions, 'store'> {
   nodes: readonly Node[];
 }
 
-/** Resolves when the swarm is as after `swarm init` and `swarm join`. Throws INVALID_SPEC where `swarm init` would. */
+/** Resolves when the state is as after `swarm init` and `swarm join`. Throws INVALID_SPEC where `swarm init` would. */
 export async function startTrialManager({
   addressing,
   nodes,

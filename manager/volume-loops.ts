@@ -27,7 +27,7 @@ export interface VolumeLoopOptions extends ManagersBackupOptions, ObserverOption
   dial: TaskContainers['dial'];
 }
 
-/** The leader's loops for volumes that need the nodes. */
+/** Creates the leader's loops for volumes that call the nodes: surveys, moves, backups, restores and standbys. */
 export function volumeLoops(options: VolumeLoopOptions): LeaderLoop[] {
   const { view } = options.store;
   const patience = (): number => SEARCH_PERIODS * heartbeatPeriod(view);

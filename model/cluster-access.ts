@@ -1,6 +1,6 @@
 import type { Call, ClusterApi } from './cluster-api.js';
 
-/** Some methods of a cluster, and the call on whose behalf they are used. */
+/** A subset of the cluster API, together with the context (caller, abort signal) to pass to its methods. */
 export interface ClusterAccess<Method extends keyof ClusterApi> {
   cluster: Pick<ClusterApi, Method>;
   call: Call;

@@ -1,6 +1,7 @@
 /**
- * The public API of a cluster: one method for each method of `Control`, which proto/control.proto documents, and access
- * to the containers of tasks. A manager implements it. gRPC and the Docker API only translate.
+ * The public API of a cluster: one method for each RPC of the `Control` service, which proto/control.proto documents,
+ * plus access to the containers of tasks. A manager implements this interface. The gRPC server and the Docker API only
+ * translate to it.
  */
 import type { Duplex } from 'node:stream';
 import type { Cancel } from '../lib/clock.js';
@@ -40,21 +41,22 @@ import type {
 } from '../proto/types.js';
 import type { LayersLoad, LayersPreload, LayersQuestion, NodeLoaded } from './image/layers.js';
 
+/** Who makes an API call, and how the call can be cancelled. */
 export interface Call {
   caller: Caller;
   /** Aborted when the caller has disconnected. */
   signal: AbortSignal;
-  /** How long the CLI's client waits for the answer. It does not watch `signal`. */
+  /** How long the CLI's client waits for the response. That client ignores `signal`. */
   timeoutMs?: number;
-  /** Whether another manager forwards the call for its own caller. */
+  /** Whether another manager has forwarded the call on behalf of its own caller. */
   isForwarded?: boolean;
-  /** The feature level of the caller's version. Missing: the caller is a part of this daemon. */
+  /** The feature level of the caller's version. Unset if the caller is a part of this daemon. */
   featureLevel?: number;
-  /** Who asks, for the history. Missing or "": not known. */
+  /** Who makes the call, as recorded in the history. Unset or "" if unknown. */
   author?: string;
 }
 
-/** Receives a stream of messages. It is not an iterable, since the writer must notice that the reader is behind. */
+/** Receives a stream of messages. This is not an iterable, because the writer must notice backpressure. */
 export interface Sink<Message> {
   /** Returns false if the reader is behind. The listener of `onDrain` is called once, when the reader has caught up. */
   write(message: Message): boolean;
@@ -79,7 +81,7 @@ export interface TaskContainer {
   nodeId: string;
   /** Name of the node. */
   node: string;
-  /** Why managers refuse access to the container. Undefined if they allow it. */
+  /** Why managers refuse access to the container. Undefined if they allow access. */
   closed: string | undefined;
 }
 
@@ -97,22 +99,24 @@ export interface TaskContainers {
   list(refs: readonly string[], call: Call): Promise<TaskContainer[]>;
   /** Returns why managers refuse to copy a volume of this name, or undefined if they allow it. */
   volumeClosed(name: string): string | undefined;
-  /** Returns the node from this manager's own copy of the state. */
+  /** Returns the node from this manager's local copy of the state. */
   node(ref: string): Node | undefined;
   /**
-   * Connects to a node, which serves the requests of agent/server/node-server.ts there. Throws NODE_AWAY, QUORUM_LOST,
-   * CANCELLED.
+   * Opens a tunnel to a node's HTTP server (agent/server/node-server.ts). Throws NODE_AWAY, QUORUM_LOST or CANCELLED.
    */
   dial(nodeId: string, signal: AbortSignal): Promise<Duplex>;
-  /** Reports a user's work in a container to all other managers that can be reached, and to the timeline. */
+  /** Reports a user's action in a container to the timeline, and to all other managers that are reachable. */
   announce(visit: Visit): void;
-  /** Receives what other managers announce. */
+  /** Subscribes to the audit events that other managers publish. */
   onAuditEvent(listener: (visit: Visit) => void): Cancel;
-  /** Adds it to the timeline, in the background. */
+  /** Adds an image load to the timeline, in the background. */
   noteLoad(load: ImageLoad): void;
 }
 
-/** A manager's side of image/layers.ts. All methods throw STACK_REFUSED and UNCONFINED for the name of an image. */
+/**
+ * The manager's side of the protocol for uploading images layer by layer (image/layers.ts). All methods throw
+ * STACK_REFUSED or UNCONFINED if the caller may not use the image name.
+ */
 export interface ImageUploads {
   missing(question: LayersQuestion, call: Call): Promise<string[]>;
   /** Throws LAYER_NOT_AS_NAMED, ARCHIVE_UNREADABLE, LAYERS_NO_ROOM. */
@@ -123,19 +127,22 @@ export interface ImageUploads {
   load(load: LayersLoad, call: Call, onNode: (end: NodeLoaded) => void): Promise<void>;
 }
 
-/** Who has access, for the servers that identify their own clients. */
+/**
+ * Authentication and authorization, for servers that identify their own clients. A holder is a user or machine that has
+ * been granted access.
+ */
 export interface Holders {
-  /** Returns undefined if no grant has this certificate, which is in DER. */
+  /** Returns the holder of a certificate (in DER), or undefined if no grant has the certificate. */
   ofCertificate(certificate: Uint8Array): Promise<Holder | undefined>;
-  /** Calls `listener` once when the grant is over, for whatever reason. That may be at once. */
+  /** Calls `listener` once when the grant ends for any reason, or immediately if it has already ended. */
   onEnd(id: string, listener: () => void): Cancel;
   /** Throws STACK_REFUSED or UNCONFINED unless the holder may work in the container of this task. */
   checkTask(holder: Holder, taskId: string): void;
-  /** The same for giving this name to an image on the nodes. */
+  /** Throws STACK_REFUSED or UNCONFINED unless the holder may give this name to an image on the nodes. */
   checkImageName(holder: Holder, image: string): void;
 }
 
-/** As in the message, but the route is always there. */
+/** A `RouteReport` whose route is always set. */
 export interface RouteState extends RouteReport {
   route: Route;
 }
@@ -143,7 +150,7 @@ export interface RouteList extends ListRoutesResponse {
   routes: RouteState[];
 }
 
-/** Answers whose type differs from the generated one, by the name of their message. Stored objects are complete. */
+/** Responses whose type differs from the generated type, by message name. Stored objects have all their fields set. */
 interface Answers {
   AlertChannel: AlertChannel;
   BackupTarget: BackupTarget;
@@ -186,25 +193,25 @@ interface Answers {
   WatchEvent: Omit<WatchEventInput, 'event'>;
 }
 
-/** Requests that may leave out fields, by the name of their call. */
+/** Requests that may omit fields, by RPC name. */
 interface Requests {
   CreateService: CreateServiceRequestInput;
   GetUsage: Partial<GetUsageRequest>;
   Timeline: Partial<TimelineRequest>;
 }
 
-/** `Table[Key]`, or `Default` if the table has no such row. */
+/** `Table[Key]`, or `Default` if the table has no such key. */
 type RowOr<Table, Key, Default> = Key extends keyof Table ? Table[Key] : Default;
 
 export type ClusterMethod = Uncapitalize<CallName>;
 type Wire<Method extends ClusterMethod> = ControlCalls[Capitalize<Method>];
 export type RequestTo<Method extends ClusterMethod> = RowOr<Requests, Capitalize<Method>, Wire<Method>['request']>;
-/** The answer of a call, or a message of its stream. */
+/** The response of a method, or one message of its stream. */
 export type AnswerOf<Method extends ClusterMethod> = RowOr<Answers, Wire<Method>['answerName'], Wire<Method>['answer']>;
 
 /**
- * Every method rejects with a SwarmError. That of a stream resolves when the stream is complete or its reader has
- * disconnected. One method serves both forms of a list, `List…` and `Stream…`.
+ * Every method rejects with a SwarmError. A streaming method resolves when the stream is complete, or its reader has
+ * disconnected. One method serves both RPCs of a list, `List…` and `Stream…`.
  */
 export type ClusterMethods = {
   [Method in ClusterMethod]: Wire<Method>['isStream'] extends true
@@ -218,17 +225,20 @@ export interface ClusterApi extends ClusterMethods {
   uploads: ImageUploads;
 }
 
-/** Any method, for code that treats all calls alike. Only a stream has a sink. */
+/** Any method, for code that treats all calls alike. Only streaming methods get a sink. */
 export type AnyMethod = (request: object, call: Call, sink?: Sink<unknown>) => Promise<unknown>;
 
 /**
- * Returns the methods that `make` returns for each row of the table of calls. The compiler cannot follow names that
- * come from a table, but the table and the type are generated from the same service.
+ * Builds all methods from the generated table of RPCs. The cast is safe, because the table and the type are generated
+ * from the same service.
  */
 export const methodsFrom = (make: (row: CallRow) => AnyMethod): ClusterMethods =>
   Object.fromEntries(CALLS.map((row) => [row.method, make(row)])) as unknown as ClusterMethods;
 
-/** The methods that a worker serves too, if it may read. There, `getCluster` returns only the root certificates. */
+/**
+ * The methods that a worker also serves, if it has read access. On a worker, `getCluster` returns only the root
+ * certificates.
+ */
 export type ClusterReads = Pick<
   ClusterApi,
   | 'getCluster'
@@ -241,11 +251,11 @@ export type ClusterReads = Pick<
 > &
   Partial<Pick<ClusterApi, 'containers'>>;
 
-/** An archive of images on its way to a node's engine. */
+/** An image archive that is loaded into a node's engine. */
 export interface ImageLoad {
-  /** The names in it, as far as they are known. */
+  /** The names of the images in the archive, as far as they are known. */
   images: readonly string[];
   nodeId: string;
-  /** "": the managers. */
+  /** Who loads the images. "" if the managers do. */
   author: string;
 }

@@ -1,16 +1,16 @@
 /**
- * The one setting for all better defaults that could break a working set-up. A new swarm has the latest. An upgraded
- * swarm keeps its own until `swarm update --defaults`. Pure.
+ * Versioned defaults: one cluster setting enables all improved defaults that could break a working setup. A new swarm
+ * gets the latest version. An upgraded swarm keeps its version until `swarm update --defaults`.
  */
 import { swarmError } from '../lib/errors.js';
 import type { Cluster } from '../proto/types.js';
 
-/** The values of the setting, oldest first. Each includes those before it. */
+/** The values of the setting, oldest first. Each version includes the defaults of the earlier versions. */
 export const DEFAULTS_VERSIONS = ['0.16', '0.17', '0.18', '0.19', '0.21', '0.22'] as const;
 type Version = (typeof DEFAULTS_VERSIONS)[number];
 export const LATEST_DEFAULTS: Version = '0.22';
 
-/** Each default, with the version that brings it. */
+/** The version that introduces each default. */
 const SINCE = {
   routed_start_first: '0.17',
   one_server_per_volume: '0.18',
@@ -27,7 +27,9 @@ const SINCE = {
 
 export const defaultsOf = ({ spec }: Pick<Cluster, 'spec'>): string => spec.defaults || DEFAULTS_VERSIONS[0];
 
-/** The swarm may be newer than this program, and have a version that is not listed here. */
+/**
+ * Whether the default is enabled. The swarm may be newer than this program, so an unknown version counts as enabled.
+ */
 export function hasDefault(cluster: Pick<Cluster, 'spec'>, name: keyof typeof SINCE): boolean {
   const earlier: readonly string[] = DEFAULTS_VERSIONS.slice(0, DEFAULTS_VERSIONS.indexOf(SINCE[name]));
   return !earlier.includes(defaultsOf(cluster));

@@ -1,33 +1,40 @@
+/**
+ * The labels that the swarm sets or interprets. A stored variable is a value that the cluster keeps for a stack. It is
+ * either sealed, so that only tasks get it, or plain.
+ */
+
 /** Marks everything that belongs to a stack. */
 export const STACK_LABEL = 'com.docker.stack.namespace';
 /** The image as the stack file names it. The service itself may name it with a digest. */
 export const STACK_IMAGE_LABEL = 'com.docker.stack.image';
-/** Marks the job that stands for `x-pre-deploy`. The value is the name of the service with that key. */
+/** Marks the job that implements `x-pre-deploy`. The value is the name of the service that has this key. */
 export const PRE_DEPLOY_LABEL = 'swarm-ts.stack.pre-deploy';
-/** Of a secret or config whose data has placeholders: the names of these stored variables, with commas between them. */
+/** On a secret or config whose data has placeholders: the names of these stored variables, separated by commas. */
 export const VARIABLES_LABEL = 'swarm-ts.stack.variables';
 /** Marks the secret of a stored variable that is not sealed. */
 export const PLAIN_VARIABLE_LABEL = 'swarm-ts.variable.plain';
-/** Of a container with stored variables: the keys of its environment that have their values, as a JSON list. */
+/** On a container: the names of its environment variables that contain values of stored variables, as a JSON list. */
 export const SEALED_ENV_LABEL = 'swarm-ts.sealed.env';
-/** Marks a container whose command or health check has a stored value. */
+/** Marks a container whose command or health check contains the value of a stored variable. */
 export const SEALED_COMMAND_LABEL = 'swarm-ts.sealed.command';
-/** Marks what `stack restore --as` has made. The value is the name of the original stack. */
+/** Marks what `stack restore --as` has created. The value is the name of the original stack. */
 export const COPY_LABEL = 'swarm-ts.stack.copy-of';
-/** Gives a service routes, for clients that know only Docker's options. The value has them in their short form. */
+/**
+ * Gives a service routes, for clients that know only Docker's options. The value lists the routes in their short form.
+ */
 export const ROUTE_LABEL = 'swarm-ts.route';
-/** Marks the receiver of a database's log, and its secret. The value is the id of the database's volume. */
+/** Marks the service that receives a database's WAL, and its secret. The value is the id of the database's volume. */
 export const ARCHIVE_LABEL = 'swarm-ts.archive';
-/** Of the service that runs a database's standby, and of its secret: the id of the volume. */
+/** On the service that runs a database's standby, and on its secret: the id of the volume. */
 export const STANDBY_LABEL = 'swarm-ts.standby';
-/** Of that service, which belongs to no stack: the stack of its primary. */
+/** On a standby's service, which belongs to no stack: the stack of its primary. */
 export const STANDBY_STACK_LABEL = 'swarm-ts.standby.stack';
 
-/** Returns the stack of a service, or for a standby that of its primary. "": none. */
+/** Returns the stack of a service, or for a standby the stack of its primary. Returns "" if there is none. */
 export const readStackLabel = (labels: Readonly<Record<string, string>>): string =>
   labels[STACK_LABEL] ?? labels[STANDBY_STACK_LABEL] ?? '';
 
-/** A node with this label and the value "off" runs no receiver for the database of another node. */
+/** A node with this label and the value "off" runs no WAL receiver for the database of another node. */
 export const RECEIVERS_LABEL = 'swarm.archive';
 
 export const areReceiversOff = (labels: Record<string, string>): boolean =>
@@ -44,13 +51,13 @@ export const LAST_LINES_LABEL = 'swarm.last-lines';
 export const areLastLinesOff = (labels: Record<string, string>): boolean =>
   labels[LAST_LINES_LABEL]?.toLowerCase() === 'off';
 
-/** On a service: paths of the hosts, with commas between them, below which all nodes have the same files. */
+/** On a service: host paths, separated by commas, below which all nodes have the same files. */
 export const SHARED_PATHS_LABEL = 'swarm.shared-paths';
 
-/** On a service: the targets of mounts, with commas between them, that several servers may write to at once. */
+/** On a service: mount targets, separated by commas, that several servers may write to at once. */
 export const MULTI_WRITER_LABEL = 'swarm.multi-writer';
 
-/** For filters: `key` matches a label with that name, and `key=value` one with that value. */
+/** For filters: `key` matches a label with that name, and `key=value` a label with that name and value. */
 export function hasLabel(labels: Record<string, string>, wanted: string): boolean {
   const at = wanted.indexOf('=');
   if (at < 0) return Object.hasOwn(labels, wanted);

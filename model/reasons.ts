@@ -1,68 +1,68 @@
 /**
- * Reason codes. A status has a message for people, and beside it a code for programs. Programs decide only by the code,
- * so that a message can be reworded. Codes are stored, and read by other versions: add new ones, and never rename one.
+ * Reason codes. A status has a message for people, and a code for programs. Programs decide only by the code, so that a
+ * message can be reworded. Codes are stored, and other versions read them: add new codes, but never rename one.
  *
- * Whoever changes a message sets its code in the same change. An older leader does not know the field, and drops it
- * from each object that it writes. So a status may lack its code, but never has the code of an earlier message.
- * Readers then find the code by the message, in the tables at the end of this file.
+ * Every write that changes a message also sets its code. An older leader does not know the field, and drops it from
+ * each object that it writes. So a status may lack its code, but never has the code of an earlier message. If the code
+ * is missing, readers derive it from the message, using the tables at the end of this file.
  */
 import { isErrorCode, type ErrorCode } from '../lib/errors.js';
 import type { NodeStatus, TaskStatus, UpdateStatus } from '../proto/types.js';
 
-/** A task that advances as usual has no reason: its state says it all. */
+/** Why a task waits, was stopped, or failed. A task that progresses normally has no reason code. */
 const TASK_REASONS = [
-  'awaits_addresses', // it is `new`, and only the allocator must handle it
-  'awaits_dependencies', // it is `new`, and waits for other services
-  'no_node', // the scheduler finds no node for it
-  'node_down', // its node is down, and no other may run it
-  'awaits_node', // its node is down, and it waits a while before it moves
-  'awaits_volume', // it needs the data of a volume or a host folder, and cannot run on the node that has it
-  'awaits_path', // no node that could run it has the source of its bind mount, or the data in it
-  'directory_in_use', // it would be a second server on a data directory
-  'older_data', // it would start on older data than its service has last written, and no user has accepted that
-  'volume_held', // it is stopped or waits, since a move, a backup or a restore needs its volume for a moment
-  'volume_replaced', // it is stopped, since another copy of its volume has become the true one
-  'node_unfit', // it is stopped, since its node no longer meets its constraints
-  'node_unhealthy', // it is stopped before it has run, since its node cannot start containers
-  'owner_ended', // it is stopped, since the task whose network it shares ends
-  'follows_member', // it is stopped, since a service that shares its network needs another node
+  'awaits_addresses', // `new`: waits only for the address allocator
+  'awaits_dependencies', // `new`: waits for other services
+  'no_node', // the scheduler finds no node for the task
+  'node_down', // the task's node is down, and no other node may run it
+  'awaits_node', // the task's node is down, and the task waits a while before it moves
+  'awaits_volume', // cannot run on the node that has the data of its volume or host folder
+  'awaits_path', // no eligible node has the source of the task's bind mount, or the data in it
+  'directory_in_use', // the task would be a second server on a data directory
+  'older_data', // would start on older data than its service last wrote, without a user's consent
+  'volume_held', // stopped or waiting: a move, a backup or a restore briefly needs the task's volume
+  'volume_replaced', // stopped: another copy of the task's volume has become the authoritative copy
+  'node_unfit', // stopped: the node no longer meets the task's constraints
+  'node_unhealthy', // stopped before running: the node cannot start containers
+  'owner_ended', // stopped: the task whose network namespace it shares is terminating
+  'follows_member', // stopped: a service that shares its network namespace needs another node
   'node_left',
-  'evicted', // it is stopped, since its node no longer has what it has reserved
-  'stopped_first', // it is stopped before its successor starts, although the update's order is start-first
-  'service_stopped', // it is stopped, since a user has stopped its service. This reason has no message
-  'answered_worse', // it is stopped, since the canaries answer requests worse than the stable tasks
-  'awaits_image', // its pull has failed, and it waits for a copy from another node
-  'login_refused', // it is rejected, since the registry refuses its stored login
-  'no_room_for_image', // it is rejected, since its image does not fit on the node's disk
-  'start_failed', // its container never ran
-  'not_ready', // it starts or runs, and fails its readiness check
-  'never_ready', // it is stopped or has failed, since it has not passed that check within its start period
-  'port_closed', // it starts or runs, and a routed port has not accepted a connection yet
-  'port_overdue', // it has waited so long for a routed port that its deploy fails. It is not stopped for that
-  'unhealthy', // it is stopped or has failed, since its health check fails
-  'out_of_memory', // it has failed, since the kernel has killed a process of its container
-  'container_ended', // it is withdrawn until it is certain that the engine does not start its container again
+  'evicted', // stopped: the node no longer has the resources that the task reserved
+  'stopped_first', // stopped before its replacement starts, although the update order is start-first
+  'service_stopped', // stopped: a user has stopped the service. This reason has no message
+  'answered_worse', // stopped: the canaries serve requests worse than the stable tasks
+  'awaits_image', // the image pull failed, and the task waits for a copy from another node
+  'login_refused', // rejected: the registry refuses the stored login
+  'no_room_for_image', // rejected: the image does not fit on the node's disk
+  'start_failed', // the container never ran
+  'not_ready', // starting or running, but fails its readiness check
+  'never_ready', // stopped or failed: did not pass its readiness check within the start period
+  'port_closed', // starting or running, but a routed port has not accepted a connection yet
+  'port_overdue', // a routed port stayed closed so long that the deploy fails. The task is not stopped
+  'unhealthy', // stopped or failed: the health check fails
+  'out_of_memory', // failed: the kernel has killed a process of the container
+  'container_ended', // gets no traffic until it is certain that the engine will not restart its container
 ] as const;
 
 const NODE_REASONS = [
-  'busy', // it is suspect: its host answers, but its daemon is late
-  'unreachable', // it is suspect: its host does not answer, or only its `down_after` keeps it from being down
-  'restarting', // its daemon has announced that it returns
+  'busy', // silent but not down: the host answers, but the daemon is late
+  'unreachable', // silent but not down: the host does not answer, or only `down_after` keeps the node from being down
+  'restarting', // the daemon has announced that it will return
   'copied', // another machine also runs as this node
-  'refused', // it has reported something impossible
+  'refused', // the node has reported something impossible
   'no_heartbeat',
-  'farewell', // it has ended its session, and said why
+  'farewell', // the node has ended its session with a shutdown notice that gives the reason
   'in_another_swarm',
 ] as const;
 
 const UPDATE_REASONS = [
-  'awaits_dependencies', // it has not begun
+  'awaits_dependencies', // the update has not begun
   'in_progress',
-  'watching', // all its tasks have passed their quick checks, and only time can show more
+  'watching', // all tasks have passed their early health checks, and are monitored for late failures
   'completed',
   'task_failed',
   'port_overdue', // the routed port of a new task does not open
-  'answered_worse', // its canaries answer requests worse than the stable tasks
+  'answered_worse', // the canaries serve requests worse than the stable tasks
   'previous_failed_too', // a task has failed, and a rollback would not help
 ] as const;
 
@@ -90,7 +90,10 @@ export const NO_MESSAGE: NodeMessage = { message: '', reason_code: '' };
 type OfTask = Pick<TaskStatus, 'state' | 'message' | 'err' | 'reason_code'>;
 type OfOther = Pick<NodeStatus | UpdateStatus, 'message' | 'reason_code'>;
 
-/** Undefined: it has none, or one that only a newer version knows. The same holds for nodes and updates. */
+/**
+ * Returns undefined if the task has no reason code, or a code that only a newer version knows. The functions for nodes
+ * and updates do the same.
+ */
 export function taskReason(status: OfTask): TaskReason | undefined {
   return status.reason_code === '' ? olderTaskReason(status) : known(TASK_REASONS, status.reason_code);
 }
@@ -103,7 +106,7 @@ export function updateReason(status: OfOther | null): UpdateReason | undefined {
   return code === '' ? lookUp(OLDER_UPDATE_MESSAGES, message) : known(UPDATE_REASONS, code);
 }
 
-/** Whether the task waits because its start would put data at risk. Only a user can end that. */
+/** Whether the task waits because its start would put data at risk. Only a user can end the wait. */
 export const isHeldForData = ({ reason_code }: Pick<OfTask, 'reason_code'>): boolean =>
   reason_code === 'directory_in_use' || reason_code === 'older_data';
 
@@ -113,7 +116,10 @@ export function awaitedServices(status: TaskStatus | UpdateStatus): readonly str
   return [...status.message.matchAll(OLDER_DEPENDENCY)].map(([, name = '']) => name);
 }
 
-/** Returns the code of an answer by which a swarmd refuses an HTTP request. Undefined: an engine has refused it. */
+/**
+ * Returns the error code with which a swarmd has refused an HTTP request. Returns undefined if an engine refused the
+ * request.
+ */
 export function refusalReason(refusal: { swarmCode: string | undefined; message: string }): ErrorCode | undefined {
   const { swarmCode: code, message } = refusal;
   if (code === undefined) return lookUp(OLDER_REFUSALS, message);
@@ -124,8 +130,8 @@ const known = <Code extends string>(codes: readonly Code[], code: string): Code 
   codes.find((one) => one === code);
 
 /*
- * The messages that versions without codes write, and that programs must recognize. These are facts about released
- * versions: they stay as they are when a message is reworded, and new codes need no row.
+ * The messages that versions without reason codes write, and that programs must recognize. They describe released
+ * versions: keep them when a message is reworded. New codes need no row.
  */
 
 type Messages<Code> = readonly (readonly [RegExp, Code])[];

@@ -1,6 +1,7 @@
 /**
- * What `swarm migrate save` tells the program that plays the new swarm (node/trial.ts), as one line of JSON. The
- * program answers with one line, the path of its control socket, and serves until its input ends.
+ * The input that `swarm migrate save` sends, as one line of JSON, to the program that simulates the new swarm for a
+ * trial run (node/trial.ts). The program responds with one line, the path of its control socket, and serves until its
+ * input is closed.
  */
 import type { Cluster } from '../proto/types.js';
 
@@ -12,7 +13,7 @@ export interface TrialSetup {
 
 export interface TrialHost {
   hostname: string;
-  /** Its IP address, or "". */
+  /** The host's IP address, or "". */
   addr: string;
   isManager: boolean;
   availability: 'active' | 'pause' | 'drain';

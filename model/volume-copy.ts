@@ -1,7 +1,10 @@
-/** What the user should know about a finished copy. */
+/** What the user should know after an archive was copied into a volume. */
 export interface Received {
-  /** The folder that the archive begins with, if it is not the volume's own. Otherwise "". */
+  /** The archive's top-level folder, if that is not the volume's own folder. Otherwise "". */
   folder: string;
-  /** Containers that started at the last moment. They may still use the old data, which is in the volume `old`. */
+  /**
+   * Set if containers (`users`) started at the last moment. They may still use the previous data, which is in the
+   * volume `old`.
+   */
   late?: { users: string; old: string };
 }

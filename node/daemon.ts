@@ -1,8 +1,9 @@
 /**
- * One host's daemon: its membership, and the servers through which users reach it.
+ * One host's daemon: its membership in a swarm, and the servers through which users reach it. Each of these is a Part,
+ * a component with `start` and `stop` (parts.ts).
  *
- * Owns: the list of these parts, and so the order in which they start and stop.
- * Never: stops a container because it stops.
+ * Owns: the list of parts, and so the order in which they start and stop.
+ * Never: stops containers when the daemon stops.
  */
 import type { StopReason } from '../agent/agent.js';
 import { publicAddress } from '../model/access/page-flags.js';
@@ -53,12 +54,12 @@ export class Daemon {
     };
     const control = new ControlSocket(options, membership, host);
 
-    // Started from the top, stopped from the bottom. A new part is a file in daemon/, and a line here.
+    // Started top to bottom, stopped in reverse. To add a part, create a file in daemon/, and list it here.
     this.#parts = inOrder([
       dockerSocketFolders(options),
-      { stop: () => control.close() }, // after the member, so that open streams end with a reason
+      { stop: () => control.close() }, // stops after the membership, so open streams get a reason
       membership,
-      { start: () => control.listen() }, // after the member, so that no command finds the host inactive
+      { start: () => control.listen() }, // starts after it, so no command finds the host inactive
       dockerApiServer(options, membership, host, control, faults),
       metricsServer(options, membership, faults),
       pageServer(options, membership, faults),

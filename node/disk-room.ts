@@ -1,9 +1,9 @@
 /**
- * Checks whether the disk has room for a manager, which cannot run without writing.
+ * Monitors the free disk space of a manager, which cannot run without writing.
  *
- * Owns: the regular check of the disk, and what administrators learn about it.
- * Watches: free bytes, and reports of writes that found no space.
- * Never: stops a manager because of what it measures. Only a failed write does.
+ * Owns: the periodic check of the disk, and the warnings for administrators.
+ * Watches: free bytes, and reports of writes that failed for lack of space.
+ * Never: stops a manager because of a measurement. Only a failed write does.
  */
 import { fillersText, remediesFor } from '../model/usage/disks.js';
 import type { DiskFiller } from '../proto/gen/swarm/v1/DiskFiller.js';
@@ -20,18 +20,18 @@ const ENOUGH = 1.1 * limits.disk_free_advised_bytes;
 const sizeOf = (bytes: number): string =>
   bytes >= 1e8 ? `${(bytes / 1e9).toFixed(1)} GB` : `${Math.floor(bytes / 1e6)} MB`;
 
-/** Each new figure is a write to raft, so only one that is 100 MB away, or half or twice as much, replaces it. */
+/** Each new reported value costs a raft write. So it is updated only if it is off by 100 MB, or by a factor of two. */
 const isOutdated = (told: number, free: number): boolean =>
   sizeOf(told) !== sizeOf(free) && Math.abs(told - free) >= Math.min(1e8, Math.max(told, free) / 2);
 
 interface Options {
   folder: string;
   freeBytes: (folder: string) => number;
-  /** What fills that disk, as far as it is known. */
+  /** Returns the largest known consumers of space on that disk. */
   fillers?: () => readonly DiskFiller[];
   clock: Clock;
   log: Log;
-  /** Called when `notice` changes, or when there is room again. */
+  /** Called when `notice` changes, or when there is enough space again. */
   onChange: () => void;
 }
 
@@ -39,7 +39,7 @@ export class DiskRoom {
   readonly #options: Options;
   #cancel: Cancel = () => undefined;
   #isFull = false;
-  /** The free bytes that the warning names. Undefined: there is none. */
+  /** The free bytes that the current warning states. Undefined if there is no warning. */
   #told: number | undefined;
 
   constructor(options: Options) {
@@ -59,7 +59,10 @@ export class DiskRoom {
     const advised = `${sizeOf(limits.disk_free_advised_bytes)} should be free, and its manager stops when nothing is`;
     return `its disk has ${sizeOf(this.#told)} free for ${this.#options.folder}: ${advised}`;
   }
-  /** Names what fills the disk, since this may be the only manager. Of the remedies, only that for logs needs none. */
+  /**
+   * The error names what fills the disk, since this may be the only manager. It suggests only the remedy for logs,
+   * which alone works without a running manager.
+   */
   get refusal(): SwarmError {
     const fillers = this.#options.fillers?.().slice(0, 3) ?? [];
     const logs = fillers.filter(({ kind }) => kind === 'task_log').slice(0, 1);
@@ -70,7 +73,7 @@ export class DiskRoom {
     const { folder } = this.#options;
     return swarmError('DISK_FULL', { folder, megabytes: limits.disk_free_least_bytes / 1e6 }, { suggestion });
   }
-  /** Reports that a write found no space. */
+  /** Call this when a write has failed for lack of space. */
   ranOut(): void {
     if (this.#isFull) return;
     this.#isFull = true;
@@ -84,7 +87,7 @@ export class DiskRoom {
   assertRoom(): void {
     if (this.#isFull && this.#free < limits.disk_free_least_bytes) throw this.refusal;
   }
-  /** Reports that a manager runs. */
+  /** Call this when a manager has opened successfully. */
   suffices(): void {
     if (!this.#isFull) return;
     this.#isFull = false;

@@ -1,16 +1,20 @@
-/** Decides which findings about this host are faults, and so cause an alert. */
+/**
+ * Converts the findings of the host check to shortcomings (requirements that the host does not meet), and decides which
+ * of them are also faults, which raise an alert.
+ */
 import { retried, type FaultKind } from '../agent/faults.js';
 import type { Shortcoming } from '../agent/shortcomings.js';
 import { ENGINE_RULES, inWords, isProblem, type Finding } from '../host/check.js';
 import { RUN_CHECK, type Fault } from '../model/node/faults.js';
 
-/** The subjects that are no faults. */
+/** Findings on these subjects raise no alert, unless something is damaged. */
 const EXCUSED = new Set([
-  // The rules `node_down`, `clock_wrong` and `disk_full` judge the effects of these.
+  // The health rules `node_down`, `clock_wrong` and `disk_full` already alert on their effects.
   ...['engine', 'clock', 'disk: state', 'disk: images'],
-  // Nothing fails while swarmd runs. A migration begins with the engine in a Docker Swarm.
+  // These break nothing while swarmd runs. During a migration, the engine is at first still in a Docker Swarm.
   ...['node.js', 'selinux', 'swarm mode'],
-  // Encryption is optional, and the data path may use another interface. Notes and probes show what fails.
+  // Encryption is optional, and the data path may use another interface. Actual failures show in the network's notes
+  // and probes.
   ...['wireguard', 'mtu'],
 ]);
 
@@ -30,5 +34,5 @@ function faultOf({ subject, found, fix, isDamaged }: Finding): Fault | undefined
     : { code: 'host_check_failed', text: `${subject}: ${found}`, detail: '', advice };
 }
 
-/** `flag`: the flag of swarmd that asks for the listener. */
+/** The fault of a port that cannot be served. `flag`: the swarmd flag that enables the listener. */
 export const listenerFault = (flag: string): FaultKind => retried('daemon_failing', `it cannot serve ${flag}`);

@@ -1,8 +1,9 @@
 /**
- * Everything that runs while this host is a member: its identity and the renewal of it, the agent, and on a manager the
- * manager. The manager can start and stop at run time, while the agent and its containers keep running.
+ * Everything that runs while this host is a member of a swarm: its identity and certificate renewal, the agent, and on
+ * a manager node the manager. The manager can start and stop at run time, while the agent and its containers keep
+ * running.
  *
- * Owns: the list of these parts, and how they are connected.
+ * Owns: the list of these parts, and how they are wired together.
  * Never: decides whether this host is a member; membership/ does.
  */
 import type { StopReason } from '../agent/agent.js';
@@ -35,14 +36,14 @@ import type { NodeState } from './state/directory.js';
 import { NodeFile } from './state/node-file.js';
 
 /**
- * Longest time that a resumed manager waits until its agent has a session with another one. After a crash of the
- * daemon, the node is down unless it has one within seconds, and reading the raft log would delay it.
+ * How long a resumed manager delays its start so that its agent can first connect to another manager. After a daemon
+ * crash, the node is marked down unless it has a session within seconds, and reading the raft log would delay that.
  */
 const AGENT_FIRST: Millis = 1_000;
 
 export class Member {
   readonly identity: LiveIdentity;
-  /** Reads the swarm through another node's manager. */
+  /** Reads the swarm's state through another node's manager. */
   readonly remote: RemoteReads;
   readonly #clock: Clock;
   readonly #file: NodeFile;
@@ -53,7 +54,7 @@ export class Member {
   readonly #roles: RoleReconciler;
   readonly #parts: Required<Part>;
 
-  /** Starts all parts but a resumed manager, which opens after `record` or `resumed`. */
+  /** Starts all parts except a resumed manager, which opens after `commitMembership` or `finishResume`. */
   static async start(
     dependencies: MemberDependencies,
     state: NodeState,
@@ -101,7 +102,7 @@ export class Member {
     const renewal: Renewal = new Renewal({
       identity,
       save: (next) => identities.save(next),
-      // A manager signs for itself, since its certificate may have expired. One that is being demoted asks the others.
+      // A manager signs its own certificate, since the old one may have expired. During a demotion, it asks the others.
       send: (csr, signal) =>
         manager.current && roles.step === 'rest' ? manager.current.renewCertificate(csr) : others(csr, signal),
       clock,
@@ -138,7 +139,7 @@ export class Member {
       agentHost.agent.describe();
     });
 
-    // Started from the top, stopped from the bottom. A new part is a file in member/, and a line here.
+    // Started top to bottom, stopped in reverse. To add a part, create a file in member/, and list it here.
     this.#parts = inOrder([
       file,
       manager,
@@ -149,7 +150,7 @@ export class Member {
         room,
         roots,
         { stop: () => manager.cancelAdmission() },
-        // Starts when node.json exists. Stops first, so that what is interrupted next does not count as a failure.
+        // Is started once node.json exists. Stops first, so that the steps interrupted next do not count as failures.
         { stop: () => roles.stop() },
       ]),
     ]);
@@ -171,39 +172,41 @@ export class Member {
   get manager(): Manager | undefined {
     return this.#managerHost.current;
   }
-  /** Keys of a manager's files, once a manager has run here. */
+  /** The encryption keys of a manager's files, once a manager has run here. */
   get keys(): KeyFile | undefined {
     return this.#managerHost.keys;
   }
-  /** Why this node does not have its intended role yet, or undefined. */
+  /** Why this node does not have its desired role yet, or undefined. */
   get error(): Error | undefined {
     if (this.isCopy) return this.#copy.reason;
     const wrongClock = this.#clockCheck.error ?? earlinessOf(this.identity.current, this.#clock.now());
     if (wrongClock) return wrongClock;
-    if (this.#roles.error || this.state.role === 'manager') return this.#roles.error; // a manager signs for itself
+    if (this.#roles.error || this.state.role === 'manager') return this.#roles.error; // managers renew locally
     return expiryOf(this.identity.current, this.#clock.now());
   }
-  /** What its administrator should know, or "". */
+  /** A notice for the node's administrator, or "". */
   get notice(): string {
     return this.#agentHost.notice;
   }
-  /** What this node and its tasks used at the last measurement. */
+  /** The resource usage of this node and its tasks at the last measurement. */
   get measured(): Measured | undefined {
     return this.#agentHost.agent.measured;
   }
-  /** Tells the managers that `faults` have changed. */
+  /** Sends the node's description to the managers again, e.g. because its faults have changed. */
   describe(): void {
     this.#agentHost.agent.describe();
   }
   isPublished(at: PublishedAt): boolean {
     return this.#agentHost.agent.isPublished(at);
   }
-  /** Whether another machine runs as this node. */
+  /** Whether this machine is a clone: its state directory was copied, and another machine runs as this node. */
   get isCopy(): boolean {
     return this.#copy.isCopy;
   }
 
-  /** Writes node.json, which commits the membership, and keeps it up to date from then on. Stops if it cannot. */
+  /**
+   * Writes node.json, which commits the membership, and keeps it up to date from then on. Stops all parts on failure.
+   */
   async record(): Promise<void> {
     try {
       await this.#file.create();
@@ -221,11 +224,11 @@ export class Member {
     await this.#roles.until(() => this.#roles.step === 'rest' || this.#roles.error !== undefined);
   }
 
-  /** Whether a manager has accepted this node's agent, after waiting for at most `timeout`. */
+  /** Resolves to whether a manager has accepted this node's agent within `timeout`. */
   isConnected(timeout: Millis): Promise<boolean> {
     return resolvesWithin(this.#clock, timeout, this.#agentHost.accepted);
   }
-  /** Whether this node is a voter of the raft group, after waiting for at most `timeout`. */
+  /** Resolves to whether this node has become a voter of the raft group within `timeout`. */
   isVoter(timeout: Millis): Promise<boolean> {
     const voting = async (): Promise<void> => {
       await this.#roles.until(() => this.manager !== undefined);
@@ -241,7 +244,9 @@ export class Member {
     await saved;
   }
 
-  /** Asks the other managers to remove this one. Undefined if they do so within `timeout`, else why that is unclear. */
+  /**
+   * Asks the managers to demote this one. Returns undefined if that happens within `timeout`, and otherwise the reason.
+   */
   async stepDown(timeout: Millis): Promise<string | undefined> {
     try {
       await requestDemotion({ identity: this.identity, addrs: this.#managerHost.addresses, timeout });
@@ -258,7 +263,7 @@ export class Member {
     await this.#parts.stop(reason);
   }
 
-  /** Stops and removes this node's containers, then stops all parts. Returns what remains, like Agent.leave. */
+  /** Stops and removes this node's containers, then stops all parts. Returns the names of the networks that remain. */
   async leave(): Promise<string> {
     const left = await this.#agentHost.agent.leave();
     await this.stop();

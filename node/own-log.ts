@@ -1,5 +1,5 @@
 /**
- * The daemon's log. `swarm init` and `swarm join` give it a file in the state directory, which no other program
+ * Rotates the daemon's log. `swarm init` and `swarm join` give it a file in the state directory, which no other program
  * rotates. When the file reaches its limit, its lines move to a second file and replace the lines there. Any other
  * destination, such as the journal, rotates its own data.
  */
@@ -32,8 +32,8 @@ export function ownLog(path: string, fd: number, most = limits.log_file_bytes_ma
 }
 
 /**
- * Empties the file instead of replacing it: other programs may be reading it. A full disk loses the older lines.
- * Returns the new size.
+ * Copies and truncates the file instead of renaming it, since other programs may be reading it. On a full disk, the
+ * older lines are lost. Returns the new size.
  */
 function turnOver(path: string, fd: number): number {
   const older = `${path}.1`;

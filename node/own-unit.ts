@@ -1,6 +1,6 @@
 /**
- * Gives swarmd's systemd unit the resource settings that it lacks (host/unit-resources.ts). The daemon does this itself
- * at each start, because an upgrade may be carried out by an older `swarm`, or by a package manager and a reboot.
+ * Adds missing resource settings (host/unit-resources.ts) to swarmd's own systemd unit. The daemon does this itself at
+ * each start, because an upgrade may be carried out by an older `swarm`, or by a package manager and a reboot.
  */
 import { chmod, readFile, rename, stat, writeFile } from 'node:fs/promises';
 import { listMissingSettings, OOM_SCORE, OOM_SCORE_LINE, UNIT_MARK } from '../host/unit-resources.js';
@@ -18,7 +18,7 @@ export interface OwnUnitOptions {
   log: Log;
 }
 
-/** Leaves alone a unit that a user has written. Throws if a file cannot be written, or systemd refuses. */
+/** Leaves alone a unit that a user has written. Throws if a file cannot be written, or systemctl fails. */
 export async function updateOwnUnit({ cgroups, pid, run, log }: OwnUnitOptions): Promise<void> {
   const name = /\/(swarmd[^/\n]*\.service)$/m.exec(cgroups)?.[1];
   if (name === undefined) return;
@@ -38,7 +38,7 @@ export async function updateOwnUnit({ cgroups, pid, run, log }: OwnUnitOptions):
   await protectSlice(run, name);
 }
 
-/** The kernel protects a cgroup's memory only as far as that of its parent. The setting lasts until the next boot. */
+/** Sets MemoryLow on the parent slice too, since it caps the protection of our cgroup. Lasts until the next boot. */
 async function protectSlice(run: RunProgram, name: string): Promise<void> {
   const [unit, slice] = await unitProperties(run, [name, SLICE], ['Slice', 'MemoryLow', 'MemoryLimit']);
   const bytes = unit?.['MemoryLow'] ?? '0';
@@ -47,7 +47,7 @@ async function protectSlice(run: RunProgram, name: string): Promise<void> {
   await runSystemctl(run, ['set-property', '--runtime', SLICE, `MemoryLow=${bytes}`]);
 }
 
-/** Half a unit, as on a full disk, would keep the daemon from starting. */
+/** Replaces the file atomically. A partly written unit, as on a full disk, would keep the daemon from starting. */
 async function replaceFile(path: string, text: string): Promise<void> {
   const temporary = `${path}.new`;
   await writeFile(temporary, text, { flush: true });

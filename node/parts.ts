@@ -1,4 +1,4 @@
-/** The lifecycle that the daemon and a member share: a list of parts, started in order and stopped in reverse. */
+/** A component that can be started and stopped. The daemon and a SwarmMember are each a list of such parts. */
 import type { StopReason } from '../agent/agent.js';
 
 export interface Part {
@@ -9,8 +9,8 @@ export interface Part {
 }
 
 /**
- * Starts each part when the one before it has started, and stops each when the one after it has stopped. So a part may
- * use all those before it. If one cannot start, those before it are stopped.
+ * Combines parts into one that starts them one by one, and stops them in reverse. So a part may use all parts before
+ * it. If a part cannot start, those before it are stopped.
  */
 export function inOrder(parts: readonly Part[]): Required<Part> {
   const started: Part[] = [];
@@ -32,8 +32,8 @@ export function inOrder(parts: readonly Part[]): Required<Part> {
 }
 
 /**
- * For loops that wait for each other, so that one may end only after another was told to stop. They start in order. All
- * are told to stop, in reverse, before any is awaited.
+ * Like `composeInOrder`, for loops that wait for each other, so that one can only end after another was told to stop.
+ * All parts are told to stop, in reverse, before any is awaited.
  */
 export function stoppedTogether(parts: readonly Part[]): Required<Part> {
   return {

@@ -1,4 +1,4 @@
-/** The program of a thread that matches log lines with one pattern. */
+/** Entry point of the worker thread that matches log lines against one search pattern. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { serve } from '../agent/kept-logs/matcher.js';
 import { must } from '../lib/assert.js';

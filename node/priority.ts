@@ -2,15 +2,15 @@ import { existsSync, readdirSync } from 'node:fs';
 import { setPriority } from 'node:os';
 
 /**
- * Higher priority than other programs (nice(2)). When the machine is busiest, a late manager costs an election, and a
- * late agent costs its node's tasks. The daemon itself needs little processor time.
+ * The daemon's nice value. On a busy machine, a delayed manager causes an election, and a delayed agent loses its
+ * node's tasks. The daemon itself needs little CPU time.
  */
 export const PRIORITY = -10;
 const THREADS = '/proc/self/task';
 
 /**
- * On Linux, each thread has a priority of its own, and others than the main one write raft's log. Later threads inherit
- * it. Throws if this process lacks the right.
+ * Sets the priority of all threads: on Linux each has its own, and raft's log is written by background threads. Later
+ * threads inherit it. Throws if this process lacks the permission.
  */
 export function setOwnPriority(priority: number): void {
   const threads = existsSync(THREADS) ? readdirSync(THREADS).map(Number) : [process.pid];

@@ -1,8 +1,9 @@
 /**
- * Reads the swarm for the Docker API of a worker, if the managers allow it. It asks the manager that the agent is
- * connected to, since the agent already finds a working manager and notices when it is lost.
+ * Reads the swarm's state for the Docker API of a worker, if the managers allow it. It calls the manager that the agent
+ * has its session with, since the agent already finds a working manager and notices when it is lost.
  *
- * Owns: one connection, which ends with that session. Never: keeps an answer, or decides who may read.
+ * Owns: one connection, which ends with that session.
+ * Never: caches a response, or decides who may read.
  */
 import type { ClientReadableStream } from '@grpc/grpc-js';
 import type { SessionFacts } from '../agent/owner.js';
@@ -19,7 +20,7 @@ import type { LiveIdentity } from '../proto/rpc/identity.js';
 import { LISTS, type ListMethod } from '../proto/rpc/lists.js';
 import { readList } from '../proto/rpc/read-list.js';
 
-/** How long reads wait after a manager was lost. An election and a new session take much less. */
+/** How long reads are retried after a manager was lost. An election and a new session take much less. */
 const PATIENCE: Millis = 5_000;
 const RETRY: Millis = 100;
 /** Long, because a busy manager is slow, and the session notices a dead one. */
@@ -31,7 +32,7 @@ export interface RemoteReadsOptions {
   mayRead: boolean;
   /** Returns why the agent has no session, or "". */
   absence: () => string;
-  /** Called when reads begin to work, at first or through another manager. */
+  /** Called when reads begin to work, initially or after a change of manager. */
   onConnected: () => void;
   clock: Clock;
   log: Log;
@@ -39,7 +40,7 @@ export interface RemoteReadsOptions {
 
 export class RemoteReads {
   readonly #options: RemoteReadsOptions;
-  /** What the managers said last. It stays while there is no session. */
+  /** The permission that the managers last sent. It stays in effect while there is no session. */
   #mayRead: boolean;
   #client: ControlClient | undefined;
   /** When the last session ended, or this daemon started. Undefined during a session. */
@@ -79,7 +80,7 @@ export class RemoteReads {
     return this.#mayRead ? this.#api : undefined;
   }
 
-  /** Must be called with the facts of each session, also when they change, and with undefined at its end. */
+  /** Must be called when a session starts or its properties change, and with undefined when it ends. */
   follow(session: SessionFacts | undefined): void {
     const { identity, onConnected, clock, log } = this.#options;
     if (!session) {
@@ -102,7 +103,7 @@ export class RemoteReads {
     this.#client = undefined;
   }
 
-  /** The answers are objects of a manager's store, which are complete. */
+  /** The cast is safe: the responses are objects from a manager's store, which have all their parts. */
   #method<Name extends UnaryMethod<ControlClient>, Answer>(name: Name) {
     return (request: RequestOf<ControlClient, Name>, { signal }: Call): Promise<Answer> =>
       this.#patiently(signal, () =>
@@ -110,7 +111,7 @@ export class RemoteReads {
       ) as Promise<Answer>;
   }
 
-  /** A list is repeated until its first slice has come. The others are fetched while the caller reads. */
+  /** A list call is retried until its first slice has arrived. The other slices are fetched while the caller reads. */
   #list<Answer>(name: ListMethod) {
     return (request: ListRequest, { signal }: Call): Promise<Answer> =>
       this.#patiently(signal, async () => {
@@ -132,7 +133,7 @@ export class RemoteReads {
     }
   }
 
-  /** A stream is not repeated, since its reader has seen a part of it. */
+  /** A stream is not retried, since its reader has seen a part of it. */
   #stream<Message>(
     name: string,
     open: (client: ControlClient) => ClientReadableStream<Message>,
@@ -159,7 +160,7 @@ export class RemoteReads {
     }
   }
 
-  /** Runs `work` over the present connection. Throws UNREACHABLE if there is none, or if it ends first. */
+  /** Runs `work` over the current connection. Throws UNREACHABLE if there is none, or if it ends first. */
   async #once<Answer>(signal: AbortSignal, work: Work<Answer>): Promise<Answer> {
     const { client, over, explain, end } = this.#begin(signal);
     try {
@@ -171,7 +172,7 @@ export class RemoteReads {
     }
   }
 
-  /** Begins a call over the present connection. Throws UNREACHABLE if there is none. */
+  /** Begins a call over the current connection. Throws UNREACHABLE if there is none. */
   #begin(signal: AbortSignal): OpenCall {
     if (!this.#client) throw this.#whyNoClient();
     const call = new AbortController();
@@ -180,10 +181,10 @@ export class RemoteReads {
       signal.removeEventListener('abort', end);
     };
     if (!signal.aborted) this.#open.add(call);
-    signal.addEventListener('abort', end); // a caller that has gone does not read its list to the end
+    signal.addEventListener('abort', end); // a cancelled caller does not read its list to the end
     const explain = (error: unknown): unknown => {
-      if (hasCode(error, 'ROLE_REFUSED')) return swarmError('NOT_A_MANAGER', {}); // the session will say so soon
-      // These errors speak of the manager as "this node".
+      if (hasCode(error, 'ROLE_REFUSED')) return swarmError('NOT_A_MANAGER', {}); // the session will report this soon
+      // These errors call the manager "this node", which would mislead this node's users.
       const hasGone = hasCode(error, 'NOT_A_MANAGER') || (hasCode(error, 'CANCELLED') && !signal.aborted);
       return call.signal.aborted || hasGone ? this.#whyNoClient() : error;
     };
@@ -209,7 +210,7 @@ function tooLarge(): SwarmError {
 
 interface OpenCall {
   client: ControlClient;
-  /** Aborted when the caller has gone, or the connection has ended. */
+  /** Aborted when the caller cancels, or the connection ends. */
   over: AbortSignal;
   /** Converts an error of the call to one for this node's users. */
   explain: (error: unknown) => unknown;

@@ -95,13 +95,13 @@ async function run(flags: Flags): Promise<void> {
   try {
     setOwnPriority(PRIORITY);
   } catch (error) {
-    log.info({ err: messageOf(error) }, 'swarmd keeps its usual priority'); // it lacks the right to raise its priority
+    log.info({ err: messageOf(error) }, 'swarmd keeps its usual priority'); // lacks the permission
   }
   const socketPath = unixPath(flags.host);
   const engine = flags.engine ?? engineOf(process.env, socketPath) ?? DEFAULT_ENGINE;
   ensureFolder(dirname(socketPath), 0o755);
   avoidEngineSocket(engine, socketPath);
-  process.umask(0o077); // everything written after this is for root alone, also in a folder that someone else created
+  process.umask(0o077); // files are private to root from here on, even in another user's folder
   const clock = new SystemClock();
   const unit = findEngineUnit(engine, clock, log);
   const daemon = await Daemon.start({
@@ -174,12 +174,12 @@ async function run(flags: Flags): Promise<void> {
   }
 }
 
-/** Undefined without an answer from systemd: the host with its containers may be stopping, or may not. */
+/** Finds out whether only the daemon restarts, or the host shuts down. Undefined if systemd does not tell in time. */
 async function whyStopped(clock: Clock, socketPath: string): Promise<StopReason | undefined> {
   if (isRestartMarked(socketPath, process.pid)) return 'restart';
   let state = '';
   const asked = systemState(runHelper).then((answer) => void (state = answer));
-  await resolvesWithin(clock, SYSTEMD_ANSWER, Promise.allSettled([asked])); // a host without memory starts no program
+  await resolvesWithin(clock, SYSTEMD_ANSWER, Promise.allSettled([asked])); // systemctl may fail to start
   if (isShuttingDown(state)) return 'shutdown';
   return staysUp(state) ? 'restart' : undefined;
 }
@@ -191,8 +191,8 @@ function findEngineUnit(addr: string, clock: Clock, log: Log): SystemdUnit | und
 }
 
 /**
- * Returns folders that only this daemon uses, like its state directory. With the default state directory they are below
- * /run, which is in memory without a mount.
+ * Returns folders that are exclusive to this daemon, as its state directory is. With the default state directory they
+ * are below /run, which is in memory, so no tmpfs needs to be mounted.
  */
 function memoryFolders(stateDir: string): { tasksDir: string; proxyDir: string } {
   if (stateDir === DEFAULT_STATE_DIR) return { tasksDir: '/run/swarm/tasks', proxyDir: '/run/swarm/proxy' };

@@ -1,4 +1,7 @@
-/** The program that plays the new swarm for `swarm migrate save`. model/trial.ts describes its input and output. */
+/**
+ * A program that simulates the new swarm's manager for `swarm migrate save`. model/trial.ts describes its input and
+ * output.
+ */
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -43,7 +46,7 @@ async function serve(): Promise<void> {
   const [line] = (await once(input, 'line')) as [string];
   const { addressing, hosts } = JSON.parse(line) as TrialSetup;
   const manager = await startTrialManager({ addressing, nodes: hosts.map(nodeOf), clock, random, log, onFatal: fail });
-  const folder = mkdtempSync(join(tmpdir(), 'swarm-trial-')); // only its owner may enter it
+  const folder = mkdtempSync(join(tmpdir(), 'swarm-trial-')); // mode 0700: private to this user
   process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
   const socket = join(folder, 'swarm.sock');
   const server = new RpcServer({ clock, log });

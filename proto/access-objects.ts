@@ -1,4 +1,4 @@
-/** Creates complete objects of access.proto, as objects.ts does for the others. */
+/** Builds the objects of access.proto from partial input, with defaults for all missing fields (as in objects.ts). */
 import type { GrantInput } from './gen/swarm/v1/Grant.js';
 import { codec } from './messages.js';
 import type { Grant } from './types.js';

@@ -1,4 +1,7 @@
-/** Creates complete objects of alert.proto and channel.proto, as objects.ts does for the others. */
+/**
+ * Builds the objects of alert.proto and channel.proto from partial input, with defaults for all missing fields (as in
+ * objects.ts).
+ */
 import type { IncidentInput } from './gen/swarm/v1/Incident.js';
 import type { NoticeInput } from './gen/swarm/v1/Notice.js';
 import type { SilenceInput } from './gen/swarm/v1/Silence.js';

@@ -1,7 +1,7 @@
 /**
- * Reads what clients of the Docker Engine API send into our messages, the reverse of api-json.ts. The .proto files
- * define the fields and their types. As in the engine, letter case does not matter in names and enumeration values,
- * null means unset, and unknown fields are ignored.
+ * Parses the JSON of Docker Engine API clients into our protobuf messages, the reverse of api-json.ts. The .proto files
+ * define the fields and their types. As in the engine, names and enum values are case-insensitive, null means unset,
+ * and unknown fields are ignored.
  */
 import { swarmError, type SwarmError } from '../lib/errors.js';
 import { apiName, PREFIX } from './api-json.js';
@@ -10,7 +10,7 @@ import { fieldsOf, wordsOf, type Field } from './messages.js';
 interface KnownField {
   name: string;
   field: Field;
-  /** Values of an enumeration. */
+  /** Undefined unless the field is an enum. */
   words: readonly string[] | undefined;
 }
 const known = new Map<string, ReadonlyMap<string, KnownField>>();
@@ -75,7 +75,7 @@ function readValue(type: string, value: unknown, path: string): unknown {
     case 'uint64':
       if (!Number.isInteger(value) || (type !== 'int64' && (value as number) < 0))
         throw unfit(path, value, type === 'int64' ? 'a whole number' : 'a whole number, zero or more');
-      // The encoder would silently make another number of it.
+      // The encoder would silently change a number that is out of range.
       if ((value as number) < -(2 ** 63) || (value as number) >= (type === 'int64' ? 2 ** 63 : 2 ** 64))
         throw unfit(path, value, 'a whole number that fits into 64 bits');
       return value;

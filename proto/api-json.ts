@@ -32,7 +32,7 @@ const NAMES: Readonly<Record<string, string>> = {
   se_linux_context: 'SELinuxContext',
   has_driver: 'Shared', // scripts read this name from `volume inspect`
 };
-/** Maps whose keys are data, and no names of fields. */
+/** Maps whose keys are user data rather than field names, and so are not converted. */
 const MAPS = new Set([
   'labels',
   'templates',
@@ -52,8 +52,8 @@ const ENUMS = new Set(['mode', 'rebalance', ...DASHED]);
 /** Prefixes of our enumeration values. protobuf needs them to tell apart the values of one scope. */
 export const PREFIX = /^(seccomp|apparmor|rebalance)_/;
 /**
- * Fields that are also left out if they are zero, false or an empty map. The API omits some of
- * them too, and lacks the others.
+ * Fields that are omitted even if they are zero, false or an empty map. Docker's API either omits them too, or lacks
+ * them.
  */
 const OMITTED_AT_ZERO = new Set([
   'oom_score_adj',
@@ -106,7 +106,7 @@ const OMITTED_AT_ZERO = new Set([
 ]);
 const ZEROS: readonly unknown[] = [0, false, 'rebalance_off', 'inherit'];
 
-/** Fields that only our own code reads. Users get the messages that follow from them. */
+/** Internal fields, which only our own code reads. Users see the status messages that are derived from them. */
 const NEVER_SHOWN = new Set([
   'reason_code',
   'awaited_services',
@@ -171,7 +171,7 @@ export function toApiJson(value: unknown): unknown {
   return fields;
 }
 
-/** Like toApiJson, but keeps all fields at the top, since a template must not fail only because a field is empty. */
+/** Like toApiJson, but keeps all top-level fields, since a template must not fail only because a field is empty. */
 export function toTemplateValue(object: object): object {
   const blanks = Object.entries(object).filter(([name, field]) => isEmpty(name, field));
   return Object.assign(Object.fromEntries(blanks.map(([name, field]) => [apiName(name), field])), toApiJson(object));
@@ -186,12 +186,17 @@ function toField(name: string, value: unknown): unknown {
   return DASHED.has(name) ? word.replaceAll('_', '-') : word;
 }
 
-/** Whether this is an element of a list of lists, which the API has and protobuf lacks. */
+/**
+ * Whether this is a StringList: the wrapper for the inner list of a list of lists, which protobuf cannot express
+ * directly.
+ */
 function isStringList(value: object): value is { values: string[] } {
   return 'values' in value && Array.isArray(value.values) && Object.keys(value).length === 1;
 }
 
-/** A long list has the same few names many thousand times. They are those of our fields, never a user's keys. */
+/**
+ * A long list repeats the same few names thousands of times. The cache is bounded, since it never holds a user's keys.
+ */
 const converted = new Map<string, string>();
 
 function pascal(name: string): string {

@@ -19,7 +19,7 @@ const NEWLINE = 10;
 /** Limit for each of the two lines. A file with longer ones is not a backup. */
 const LINE_BYTES_MAX = 4096;
 
-/** The description of a backup, which can be read without its objects. */
+/** The JSON description of a backup, which can be read without decrypting its objects. */
 export interface BackupFacts {
   /** Id of the cluster. */
   readonly cluster: string;
@@ -31,7 +31,7 @@ export interface BackupFacts {
   readonly index: number;
   /** Node id of the manager that created it. */
   readonly node: string;
-  /** Whether the objects are sealed with the cluster's unlock key. */
+  /** Whether the objects are sealed (encrypted) with the cluster's unlock key. */
   readonly sealed: boolean;
   /** Number of objects of each kind. Older files lack the kinds that were added later. */
   readonly contents: {
@@ -47,7 +47,7 @@ export interface Backup {
   readonly facts: BackupFacts;
   /** SHA-256, hexadecimal. */
   readonly digest: string;
-  /** Sealed if the facts say so. */
+  /** The encoded objects. Encrypted if `facts.sealed` is set. */
   readonly payload: Uint8Array;
 }
 
@@ -95,22 +95,22 @@ export function objectsIn({ facts, payload }: Backup, path: string, unlockKey?: 
   return objects;
 }
 
-/** Throws LIMIT_REACHED for a file of so many bytes. */
+/** Throws LIMIT_REACHED if a backup of this size is too large. */
 export function checkBackupSize(bytes: number): void {
   const limit = limits.backup_bytes_max;
   if (bytes > limit) throw swarmError('LIMIT_REACHED', { what: `the size of a backup in bytes`, limit });
 }
 
-/** Binds sealed objects to their cluster. */
+/** The additional authenticated data that binds the sealed objects to their cluster. */
 const contextOf = ({ cluster }: Pick<BackupFacts, 'cluster'>): string => `swarm-ts backup of ${cluster}`;
 
-/** Returns the first line without its end, or undefined if there is none, and the rest. */
+/** Returns the first line without its newline (undefined if there is none), and the remaining bytes. */
 function splitLine(bytes: Buffer): [string | undefined, Buffer] {
   const end = bytes.subarray(0, LINE_BYTES_MAX).indexOf(NEWLINE);
   return end < 0 ? [undefined, bytes] : [bytes.toString('latin1', 0, end), bytes.subarray(end + 1)];
 }
 
-/** The digest was already verified. If something is missing here, it was missing from the start. */
+/** The digest was already verified, so a bad header means that the file was written that way, not damaged later. */
 function parseFacts(header: string | undefined, path: string): BackupFacts {
   try {
     const facts = JSON.parse(header ?? '') as Partial<BackupFacts> | null;

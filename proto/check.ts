@@ -1,13 +1,13 @@
 /**
- * Checks of messages from other programs, which may contain anything. They define the valid values of each field. A
- * table of `fields` has a row for every field of its message, so a new field does not compile without one. Pure.
+ * Combinators that validate messages from other programs, which may contain anything. A table given to `fields` must
+ * have a row for every field of its message, so a new field does not compile without a check.
  */
 import { isIP } from 'node:net';
 
 export interface Fault {
   /** Path of the field, such as "containers.mac". */
   field: string;
-  /** Beginning of the value, on one line. */
+  /** The start of the value, on one line. */
   value: string;
   expected: string;
 }
@@ -17,9 +17,7 @@ export type Check<T> = (value: T, field: string) => Fault | undefined;
 
 const SHOWN_MAX = 64;
 
-/**
- * Formats a value for logs and errors: short, without control characters, and without half of a character that was cut.
- */
+/** Formats a value for logs and errors: truncated, without control characters or broken surrogate pairs. */
 export function shown(value: unknown): string {
   const text = typeof value === 'string' ? value : (JSON.stringify(value) ?? String(value));
   const plain = text.slice(0, SHOWN_MAX).replace(/[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu, '?');
@@ -68,11 +66,11 @@ export const oneOf = (words: readonly string[]): Check<string> =>
 export const whole = (least: number, most: number): Check<number> =>
   rule(`a whole number from ${least} to ${most}`, (n) => Number.isSafeInteger(n) && n >= least && n <= most);
 
-/** Any text of at most `most` bytes. */
+/** Any text of at most `max` bytes. */
 export const bytes = (most: number): Check<string> =>
   rule(`${most} bytes at most`, (text) => Buffer.byteLength(text) <= most);
 
-/** Text on one line, of at most `most` bytes. */
+/** Text on one line, of at most `max` bytes. */
 export const plainText = (most: number): Check<string> =>
   rule(
     `text of ${most} bytes at most, without control characters`,
@@ -84,7 +82,7 @@ export const orEmpty =
   (text, field) =>
     text === '' ? undefined : check(text, field);
 
-/** Excludes zones, which only have a meaning on their own host. */
+/** Rejects IPv6 zone ids, such as "%eth0", which only have a meaning on their own host. */
 export const isAddress = (text: string): boolean => isIP(text) !== 0 && !text.includes('%');
 export const address = rule('an IP address without a zone', isAddress);
 export const ipv4 = rule('an IPv4 address', (text: string) => isIP(text) === 4);
@@ -94,7 +92,7 @@ export const subnet = rule('a subnet, as in 10.0.1.0/24', (text: string) => {
   return isAddress(at) && Number(prefix) <= (isIP(at) === 4 ? 32 : 128);
 });
 
-/** The address of one host. The lowest bit of the first byte marks addresses of groups (IEEE 802). */
+/** A unicast MAC address. The lowest bit of the first byte would mark it as multicast (IEEE 802). */
 export const hardwareAddress = rule('a hardware address of six pairs, as in 02:42:0a:00:01:05', (text: string) =>
   /^[0-9a-f][02468ace](?::[0-9a-f]{2}){5}$/i.test(text),
 );

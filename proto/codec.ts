@@ -1,8 +1,9 @@
 /**
- * Encodes plain objects as protobuf, and decodes them, by the tables of the schema.
+ * Encodes plain objects as protobuf, and decodes them, driven by the schema's field tables.
  *
- * One loop serves all messages. The managers' own work keeps it compiled, even for a message that a user sends once a
- * day. The functions that protobufjs generates for each type are slow until the type was used some thousand times.
+ * One loop serves all message types. The managers' own traffic keeps it JIT-compiled, even for a message that a user
+ * sends once a day. The functions that protobufjs generates for each type are slow until that type has been used a few
+ * thousand times.
  */
 import protobuf from 'protobufjs/minimal.js';
 import { must } from '../lib/assert.js';
@@ -22,7 +23,7 @@ export interface Row {
 
 type Plain = Record<string, unknown>;
 
-/** Wire type of values that begin with their length. */
+/** The protobuf wire type of values that are prefixed with their length. */
 export const SIZED = 2;
 const tagOf = (id: number, wire: number): number => (id << 3) | wire;
 /** Numbers of the two fields in a map's entry. */
@@ -38,7 +39,7 @@ export class MessageKind implements Kind {
   #rows: readonly Row[] | undefined;
   readonly #byId: (Row | undefined)[] = [];
 
-  /** `makeRows` is called at the first use of the message: a command needs only a few messages, and waits for each. */
+  /** `makeFields` is called lazily: a CLI command needs only a few message types, and its startup time matters. */
   constructor(name: string, makeRows: () => readonly Row[]) {
     this.#name = name;
     this.#makeBlank = must(blanks[name], `message ${name}`);
@@ -163,7 +164,7 @@ function put(entries: Plain, key: string, value: unknown): void {
   else Object.defineProperty(entries, key, { value, enumerable: true, configurable: true, writable: true });
 }
 
-/** Returns the end of a value that begins with its length. */
+/** Reads a length prefix, and returns the position at which the value ends. */
 export function endOf(reader: Reader): number {
   const length = reader.uint32();
   return reader.pos + length;

@@ -1,4 +1,4 @@
-/** Creates complete objects of dns.proto, as objects.ts does for the others. */
+/** Builds the objects of dns.proto from partial input, with defaults for all missing fields (as in objects.ts). */
 import { codec } from './messages.js';
 import type { DnsZoneInput } from './gen/swarm/v1/DnsZone.js';
 import type { DnsZone } from './types.js';

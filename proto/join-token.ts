@@ -8,7 +8,7 @@ export interface JoinToken {
   secret: string;
 }
 
-const DIGEST_LENGTH = 50; // digits of base 36 that 256 bits need
+const DIGEST_LENGTH = 50; // base-36 digits needed for 256 bits
 const FORMAT = /^SWMTKN-1-([0-9a-z]{50})-([0-9a-z]{25})$/;
 
 /** Throws TOKEN_FORMAT. */

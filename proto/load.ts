@@ -48,7 +48,7 @@ function load<Name extends keyof Services>(name: Name): Services[Name] {
       responseStream: definition.responseStream ?? false,
       requestSerialize: (message) => request.encode(message),
       requestDeserialize: (bytes) => request.decode(bytes),
-      // A handler that must know the size of its message encodes it itself.
+      // A handler that needs the size of its response encodes the response itself, and passes a Buffer.
       responseSerialize: (message) => (Buffer.isBuffer(message) ? message : response.encode(message)),
       responseDeserialize: (bytes) => response.decode(bytes),
     };

@@ -2,12 +2,12 @@ import protobuf from 'protobufjs/minimal.js';
 import { bytesBetween, sizeOf, type Pieces } from '../lib/pieces.js';
 import { endOf, SIZED } from './codec.js';
 
-/** A tag, and a number or a length. */
+/** The longest possible start of a field: its tag, and a varint or a length. */
 const FIELD_HEAD_BYTES_MAX = 5 + 10;
 
 /**
- * Cuts an encoded message between its fields, so that each part can be decoded as a message of the same type. A part
- * ends with the field that reaches `bytes`. If the message is cut off, decoding its last part fails.
+ * Splits an encoded message between its fields, so that each part can be decoded as a message of the same type. A part
+ * ends with the field that reaches `partBytes`. If the message is truncated, decoding its last part fails.
  */
 export function* partsOf(message: Pieces, bytes: number): Generator<Buffer, void> {
   const size = sizeOf(message);

@@ -9,7 +9,7 @@ import { enumeration, SCALARS, type Kind } from './wire.js';
 export interface Codec<Input extends object, Output extends object> {
   encode(input: Input): Buffer;
   decode(bytes: Uint8Array): Output;
-  /** Returns the message as a reader would see it, with every field present. */
+  /** Returns the message as it would be after encoding and decoding, with every field present. */
   canonical(input: Input): Output;
 }
 
@@ -63,8 +63,9 @@ export function codec<Input extends object, Output extends object>(name: string)
 }
 
 /**
- * Returns the pieces of a `message` that has only `field`, whose value is a message that is already encoded in `parts`.
- * Encoded fields can be joined in any order, so bytes that many messages share are encoded once.
+ * Returns the chunks of an encoded `message` that has only `field`. The field's value is a message that is already
+ * encoded in `parts`. Encoded fields can be concatenated in any order, so bytes that many messages share are encoded
+ * only once.
  */
 export function withField(message: string, field: string, parts: readonly Uint8Array[]): Uint8Array[] {
   const { id } = must(fieldsOf(message)[field], `${message}.${field}`);
@@ -78,7 +79,7 @@ const LENGTH_DELIMITED = 2;
 export function fieldsOf(message: string): Readonly<Record<string, Field>> {
   return definitionOf(message)?.fields ?? {};
 }
-/** Returns the values of the enumeration that a field of `message` calls `type`, or undefined if it is not one. */
+/** Returns the values of the enum `type`, as a field of `message` refers to it. Undefined if `type` is not an enum. */
 export function wordsOf(message: string, type: string): string[] | undefined {
   const values = definitionOf(fullName(type, message))?.values;
   return values && Object.keys(values);

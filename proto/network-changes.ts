@@ -1,4 +1,4 @@
-/** Changes of a node's networks as a value: an empty one, and one that joins several. */
+/** NetworkChanges are the updates and removals of network records that a manager sends to a node. */
 import type { NetworkChanges } from './gen/swarm/v1/NetworkChanges.js';
 
 export const noNetworkChanges = (): NetworkChanges => ({
@@ -24,7 +24,7 @@ export const noNetworkChanges = (): NetworkChanges => ({
   remove_lost: [],
 });
 
-/** Joins the parts of a full set. Each record is in only one of them. */
+/** Merges the parts in which a full set of records was sent. Each record occurs in only one part. */
 export function joinedNetworkChanges(parts: readonly NetworkChanges[]): NetworkChanges {
   return {
     update_networks: parts.flatMap((part) => part.update_networks),

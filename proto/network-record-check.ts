@@ -1,7 +1,7 @@
 /**
- * Checks whether a node can use a record of networks (dispatcher.proto, NetworkChanges). Managers check a record
- * before they send it, and nodes before they apply it, since its values end up in the kernel's tables and in
- * answers to name queries. Pure.
+ * Validates the network records that managers send to nodes (dispatcher.proto, NetworkChanges). Managers check a record
+ * before they send it, and nodes before they apply it, since its values end up in the kernel's tables and in DNS
+ * responses.
  */
 import { limits } from '../lib/limits.js';
 import {
@@ -114,7 +114,7 @@ const checks: { readonly [K in NetworkRecordKind]: Check<NetworkRecordKinds[K]> 
   }),
 };
 
-/** Returns what makes a record useless, or undefined if it is valid. */
+/** Returns the first invalid field of a record, or undefined if it is valid. */
 export function networkRecordFault<K extends NetworkRecordKind>(
   kind: K,
   record: NetworkRecordKinds[K],

@@ -1,7 +1,7 @@
 /**
- * Creates complete objects from input that may be incomplete, with every field and every part that types.ts
- * promises. All objects enter the store through here. So objects that mean the same are equal, and
- * `sameMessage` can compare them.
+ * Builds complete objects from partial input: every field gets its default, and every nested message that types.ts
+ * declares non-null is created. All objects enter the store through here. So objects that mean the same are equal, and
+ * `isSameMessage` can compare them.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { must } from '../lib/assert.js';
@@ -142,7 +142,10 @@ export function makeIssuer(input: IssuerInput): Issuer {
   return codec<IssuerInput, Issuer>('Issuer').canonical({ version: {}, ...input });
 }
 
-/** Messages from a manager's store are complete. Completing them again would take half the time of a short command. */
+/**
+ * Casts without completing: messages from a manager's store are complete, and completing them again would take half the
+ * time of a short command.
+ */
 export const storedService = (message: ServiceMessage | null): Service => must(message, 'a service') as Service;
 export const storedTask = (message: TaskMessage | null): Task => must(message, 'a task') as Task;
 export const storedNode = (message: NodeMessage | null): Node => must(message, 'a node') as Node;
@@ -152,7 +155,7 @@ export function sameMessage(a: object | null | undefined, b: object | null | und
   return isSame(a ?? null, b ?? null);
 }
 
-/** Gives the answer of `isDeepStrictEqual`, which takes several times as long for plain objects and lists. */
+/** Same result as `isDeepStrictEqual`, which takes several times as long for plain objects and arrays. */
 function isSame(a: unknown, b: unknown): boolean {
   if (Object.is(a, b)) return true;
   if (typeof a !== 'object' || typeof b !== 'object') return false;

@@ -1,13 +1,15 @@
 /**
- * Endpoints and peers in an eighth of their usual size: the bytes of `Assignments.packed_records`. They are most of what
- * managers send, and consist mostly of ids as text, and of fields that follow from others or that many records share.
+ * A dictionary compression that shrinks the network records of endpoints and peers to an eighth
+ * (`Assignments.packed_records`). These records are most of what managers send. They consist mostly of ids as text, and
+ * of fields that can be derived from others or that many records share.
  *
- * The bytes are a series of items, each beginning with its tag. Shared values are _words_: a session is sent each one
- * once, and records name it by its number. A record's bytes are the same for all sessions of a manager.
+ * The bytes are a series of items, each beginning with its tag. Shared values (node ids and patterns) are _words_ of
+ * the dictionary: each is sent once in an agent's session, and records refer to it by number. A record's bytes are the
+ * same for all sessions of a manager.
  *
  *     node       number, id
  *     pattern    number, NetworkEndpoint: what the tasks of a service share in one network
- *     endpoint   pattern, node, task id, IPv4 address, place, further addresses; `serving` has a tag of its own
+ *     endpoint   pattern, node, task id, IPv4 address, slot or host, other addresses; `serving` has a tag of its own
  *     peer       node, IPv4 address, IPv4 ingress address, NetworkPeer: its other fields
  */
 import protobuf from 'protobufjs/minimal.js';
@@ -23,20 +25,22 @@ const peers = codec<NetworkPeer, NetworkPeer>('NetworkPeer');
 
 export interface Word {
   number: number;
-  /** The item that tells it. */
+  /** The encoded item that defines the word. */
   definition: Uint8Array;
 }
 export interface PackedRecord {
-  /** The reader must have these first. */
+  /** The words that must be sent before `item`. */
   words: readonly Word[];
   item: Uint8Array;
 }
 
-/** Numbers words from 0. Its methods return undefined for an unusual record, which must be sent as it is. */
+/**
+ * Packs records, and numbers new words from 0. Returns undefined for an unusual record, which must be sent unpacked.
+ */
 export class Packer {
   readonly #words = new Map<string, Word>();
 
-  /** How many words it has. */
+  /** The number of words in the dictionary. */
   get size(): number {
     return this.#words.size;
   }
@@ -123,7 +127,7 @@ export class Unpacker {
 }
 
 const OWN_FIELDS = { key: '', task_id: '', node_id: '', addresses: [], mac: '', serving: false };
-/** In the names of a pattern, these labels stand for the task's id, its node's id, and its slot or host. */
+/** In the DNS names of a pattern, these labels stand for the task's id, its node's id, and its slot or host. */
 const MARKS = ['\x01', '\x02', '\x03'];
 const SLOT = /^\d+$/;
 const swapped = (name: string, from: readonly string[], to: readonly string[]): string =>
@@ -150,13 +154,13 @@ function readId(reader: Reader): string {
   return [...parts, reader.uint32().toString(36)].join('');
 }
 
-/** Returns undefined unless the text is an IPv4 address, written in the usual way. */
+/** Returns undefined unless the text is an IPv4 address in canonical form. */
 function bytesOf(address: string): Buffer | undefined {
   const bytes = Buffer.from(address.split('.').map(Number));
   return bytes.length === 4 && bytes.join('.') === address ? bytes : undefined;
 }
 
-/** They are part of the format. A record whose hardware address is made in another way is not packed. */
+/** These MAC prefixes are part of the format. A record whose MAC address is derived in another way is not packed. */
 const ENDPOINT_MAC = '02:42';
 const BRIDGE_MAC = '02:53';
 const macOf = (prefix: string, ip: Buffer): string => prefix + ip.toString('hex').replace(/../g, ':$&');

@@ -1,4 +1,6 @@
-/** Creates complete objects of stack-backup.proto, as objects.ts does for the others. */
+/**
+ * Builds the objects of stack-backup.proto from partial input, with defaults for all missing fields (as in objects.ts).
+ */
 import type { BackupSetInput } from './gen/swarm/v1/BackupSet.js';
 import type { StackBackupInput } from './gen/swarm/v1/StackBackup.js';
 import type { StackOperationInput } from './gen/swarm/v1/StackOperation.js';

@@ -13,7 +13,7 @@ export function parseUnlockKey(text: string): Uint8Array {
   const encoded = text.trim();
   const key = Buffer.from(encoded.slice(PREFIX.length), 'base64');
   if (!encoded.startsWith(PREFIX) || key.length !== SEAL_KEY_BYTES || formatUnlockKey(key) !== encoded) {
-    throw swarmError('UNLOCK_KEY_FORMAT', {}); // the text is not repeated: it may be a secret with a typing mistake
+    throw swarmError('UNLOCK_KEY_FORMAT', {}); // omits the text, which may be a secret with a typo
   }
   return key;
 }

@@ -6,11 +6,11 @@ export type Writer = protobuf.Writer;
 
 /** How values of one type are encoded and decoded. */
 export interface Kind {
-  /** Wire type in the tag of a field: a number, eight bytes, or a length and as many bytes. */
+  /** The protobuf wire type: 0 is a varint, 1 is eight bytes, and 2 is length-delimited. */
   wire: 0 | 1 | 2;
-  /** Returns what a reader would get for the value, or undefined for a value that readers do not know. */
+  /** Returns the value as it would be after encoding and decoding. Undefined for an unknown enum name. */
   seen: (value: unknown) => unknown;
-  /** Returns what `write` accepts for the value, or undefined for a value that readers do not know. */
+  /** Converts the value to what `write` accepts. Undefined for an unknown enum name. */
   said: (value: unknown) => unknown;
   write: (writer: Writer, said: unknown) => void;
   read: (reader: Reader) => unknown;
@@ -29,13 +29,14 @@ function scalar<Value>(kind: {
 }
 
 /**
- * Replaces halves of characters, which cannot be encoded. Text that is compared with stored text needs the same change.
+ * Replaces lone surrogates, which UTF-8 cannot encode. Text that is compared with stored text needs the same change.
  */
 export const wellFormed = (text: string): string => (text as string & { toWellFormed: () => string }).toWellFormed();
 
 const whole = (value: unknown): number => Math.trunc(Number(value)) || 0;
 /**
- * If the package `long` is installed, protobufjs reads 64-bit numbers as its objects. All our numbers stay below 2^53.
+ * If the package `long` is installed, protobufjs reads 64-bit numbers as `Long` objects. All our numbers stay below
+ * 2^53.
  */
 const toNumber = (value: unknown): number =>
   typeof value === 'number' ? value : (value as { toNumber: () => number }).toNumber();

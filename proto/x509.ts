@@ -56,7 +56,7 @@ const CURVES: Readonly<Record<string, { namedCurve: string; hash: string }>> = {
 };
 const RSA_BITS_MIN = 2048;
 
-/** Reads the key of a root, which users may provide: on a curve of NIST, or RSA. Throws ROOT_INVALID. */
+/** Reads the key of a root, which users may provide: ECDSA on a NIST curve, or RSA. Throws ROOT_INVALID. */
 export async function signerFromPem(pem: string): Promise<Signer> {
   const { type, details, der } = readKey(pem);
   const curve = CURVES[details?.namedCurve ?? ''];
@@ -94,8 +94,8 @@ export async function requestAnother(certificatePem: string, keyPem: string): Pr
 }
 
 /**
- * Returns a request (PKCS #10) for a certificate of this key. It contains no name, since the
- * cluster decides which node it is.
+ * Returns a request (PKCS #10) for a certificate of this key. It contains no name, since the cluster assigns the node
+ * id.
  */
 export async function createRequest(keys: KeyPair): Promise<string> {
   const request = await Pkcs10CertificateRequestGenerator.create({ keys, signingAlgorithm: SIGNATURE_ALGORITHM });

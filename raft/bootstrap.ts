@@ -24,8 +24,8 @@ export async function loadOrBootstrap<R>(options: RaftNodeOptions<R>): Promise<S
 }
 
 /**
- * Returns the member that the log belongs to. Logs of format 1 do not name it. Such a log counts as the member's own if
- * `id` is among its members.
+ * Returns the member that the log belongs to. Logs of format 1 do not record an owner. Such a log counts as the
+ * member's own if `id` is among its members.
  */
 export function ownerOf({ hardState, snapshot: { members } }: Stored, id: string): string {
   return hardState.owner ?? (members.includes(id) ? id : members.join(', '));

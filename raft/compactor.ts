@@ -9,8 +9,9 @@ import type { Compaction, RaftNodeOptions } from './node-options.js';
 type Options = Pick<RaftNodeOptions<unknown>, 'stateMachine' | 'storage' | 'snapshotEntries' | 'clock' | 'log'>;
 
 /**
- * Replaces the beginning of the log by a snapshot of the state machine. The snapshot is encoded beside the driver's
- * loop, so that entries are committed meanwhile. The loop stores it between two of its own writes.
+ * Compacts the raft log: replaces its beginning with a snapshot of the state machine. The snapshot is encoded
+ * concurrently with the driver's loop (node.ts), so that commits continue. The loop stores it between two of its own
+ * writes.
  */
 export class Compactor {
   readonly #options: Options;
@@ -18,7 +19,7 @@ export class Compactor {
   #figures: Compaction;
   /** Bytes of entries applied since the last snapshot. */
   #grown = 0;
-  /** When the snapshot under way was captured. */
+  /** When the snapshot in progress was captured. */
   #began: Millis | undefined;
   #encoded: Snapshot | undefined;
 
@@ -44,7 +45,9 @@ export class Compactor {
     const behind = applied - this.#core.snapshotIndex; // negative until a received snapshot is applied
     return behind >= snapshotEntries || (behind > 0 && this.#grown >= limits.raft_snapshot_bytes);
   }
-  /** Captures the state at once, which must be that after `applied`. Resolves when the snapshot can be stored. */
+  /**
+   * Captures the state machine at once, which must be exactly at `applied`. Resolves when the snapshot can be stored.
+   */
   async take(applied: Pick<Snapshot, 'index' | 'term'>): Promise<void> {
     const { clock, stateMachine } = this.#options;
     const membership = this.#core.membershipAt(applied.index);
@@ -56,7 +59,7 @@ export class Compactor {
   get isEncoded(): boolean {
     return this.#encoded !== undefined;
   }
-  /** Stores the encoded snapshot, unless a leader's has overtaken it. No Ready may be under way. */
+  /** Stores the encoded snapshot, unless a newer one has arrived from the leader. No Ready may be in progress. */
   async store(): Promise<void> {
     const { storage, clock, log } = this.#options;
     const began = must(this.#began, 'a snapshot under way');

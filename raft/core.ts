@@ -1,13 +1,14 @@
 /**
  * The consensus state of one member, without I/O. It takes messages, ticks and proposals, and returns a Ready that
- * lists what the driver must do. Modelled on etcd-io/raft.
+ * lists what the driver must do. Modelled on etcd-io/raft. Section numbers refer to the raft paper, and "thesis" to
+ * Ongaro's dissertation.
  *
  * Owns: term, vote, role, the log in memory, and the progress of each follower.
- * Never: waits, reads a clock, or uses disk or network. Its only source of chance is `config.random`.
+ * Never: waits, reads a clock, or uses disk or network. Its only source of randomness is `config.random`.
  *
- * The driver takes `ready()` and stores its snapshot, entries and hard state in one durable write. Only then it sends
- * the messages. Then it applies the snapshot and the committed entries, and calls `advance`. Meanwhile the core accepts
- * further input, which becomes the next Ready.
+ * The driver (node.ts) takes `ready()` and stores its snapshot, entries and hard state in one durable write. Only then
+ * does it send the messages. Then it applies the snapshot and the committed entries, and calls `advance`. Meanwhile the
+ * core accepts further input, which becomes the next Ready.
  */
 import { assert } from '../lib/assert.js';
 import { swarmError } from '../lib/errors.js';
@@ -69,15 +70,15 @@ export interface Ready {
   /** To send once all of the above is durable. */
   readonly messages: readonly Message[];
   /**
-   * The messages out of `messages` that may be sent before the write: a leader's appends, which followers write at the
-   * same time (thesis, 10.2.1), and the kinds that `takeUrgent` returns.
+   * The subset of `messages` that may be sent before the write: a leader's appends, which followers write at the same
+   * time (thesis, 10.2.1), and the kinds that `takeUrgent` returns.
    */
   readonly early: readonly Message[];
-  /** To apply, in this order. Of a long run of entries, the next Ready has more. */
+  /** To apply, in this order. If there are too many, the next Ready has the rest. */
   readonly committed: readonly Entry[];
   /** Reads that may be answered once the entry with this index is applied. */
   readonly reads: ConfirmedReads | undefined;
-  /** Outcomes of forwarded proposals. */
+  /** Outcomes of the proposals that this member has forwarded to the leader. */
   readonly placements: readonly Placement[];
 }
 
@@ -119,18 +120,18 @@ function isUrgent({ kind }: Message): boolean {
 }
 
 /**
- * Election timeouts that a leader's write may take. A leader with a hanging disk cannot help its group, so another must
- * take over.
+ * How many election timeouts a leader's write may take. A leader with a hung disk is useless, so another must take
+ * over.
  */
 const WRITE_PATIENCE = 2;
-/** The same for a snapshot of the whole state, which takes longer to write. */
+/** The same limit for storing a snapshot of the whole state, which takes longer. */
 const COMPACTION_PATIENCE = 10;
 
 export class RaftCore {
   readonly #state: CoreState;
   #saved: { term: number; vote: string };
   #outstanding: Ready | undefined;
-  /** The driver's current write: its age in ticks, and the age after which the disk counts as hanging. */
+  /** The driver's current write: its age in ticks, and the age after which the disk counts as hung. */
   #writing: { ticks: number; readonly patience: number } | undefined;
 
   constructor(config: CoreConfig, stored: Stored) {
@@ -174,11 +175,14 @@ export class RaftCore {
   get members(): readonly string[] {
     return this.membership.members;
   }
-  /** The group by the latest configuration in the log, committed or not. */
+  /** The latest configuration in the log, committed or not. */
   get membership(): Membership {
     return this.#state.log.membership;
   }
-  /** The group at `index`, which must not be before the latest snapshot. A snapshot of that index must contain it. */
+  /**
+   * The configuration at `index`, as a snapshot of that index must store it. `index` must not be before the latest
+   * snapshot.
+   */
   membershipAt(index: number): Membership {
     return this.#state.log.membershipAt(index);
   }
@@ -210,7 +214,9 @@ export class RaftCore {
   forward(data: Uint8Array): number {
     return forward(this.#state, data);
   }
-  /** Cancels a forwarded proposal that has no placement yet. Returns true if certainly no leader has received it. */
+  /**
+   * Cancels a forwarded proposal that has no outcome yet. Returns true if it is certain that no leader has received it.
+   */
   withdraw(number: number): boolean {
     return withdraw(this.#state, number);
   }
@@ -246,7 +252,10 @@ export class RaftCore {
   requestRead(): number {
     return requestRead(this.#state);
   }
-  /** Whether this member leads alone. Then nobody else can have committed anything, so a read needs no confirmation. */
+  /**
+   * Whether this member is the leader and the only voter. Then no other can have committed anything, so reads need no
+   * round.
+   */
   get leadsAlone(): boolean {
     const { role, log, term, config } = this.#state;
     if (role.name !== 'leader' || log.termAt(log.committed) !== term) return false;
@@ -254,18 +263,18 @@ export class RaftCore {
     return voters.size === 1 && voters.has(config.id);
   }
   /**
-   * Ends the current lease. The driver calls this when the clock stood still for longer than a tick, so that the lease
-   * may have expired.
+   * Ends the current read lease. The driver calls this after a pause of more than a tick, in which the lease may have
+   * expired.
    */
   distrustLease(): void {
     if (this.#state.role.name === 'leader') distrustLease(this.#state.role);
   }
-  /** Reports that the connection to a peer broke. This suggests that its process has ended, but it may be wrong. */
+  /** Reports that the connection to a peer broke. This suggests that its process has exited, but is only a hint. */
   peerLost(peer: string): void {
     const { role } = this.#state;
     if (role.name === 'leader') role.progress.get(peer)?.lost();
-    // With leases, leaders rely on this member's promise to elect nobody else for a while. A hint does not justify
-    // breaking it.
+    // With read leases, the leader relies on this member not to elect another for a while. A hint must not break that
+    // promise.
     else if (this.leader === peer && !this.#state.config.leaseTicks) onLeaderLost(this.#state);
   }
   /**
@@ -283,11 +292,13 @@ export class RaftCore {
   isDelayed(ticks: number): void {
     noteOwnDelay(this.#state, ticks);
   }
-  /** Ticks of silence after which a member currently counts as gone. */
+  /** Ticks of silence after which a member counts as failed: the election timeout, plus the current tick delay. */
   get patience(): number {
     return patience(this.#state);
   }
-  /** How many of the next ticks have no effect outside, so that the driver may give them late, before the next input. */
+  /**
+   * How many of the next ticks have no visible effect, so that the driver may deliver them late, before the next input.
+   */
   get idleTicks(): number {
     return idleTicks(this.#state);
   }
@@ -312,14 +323,14 @@ export class RaftCore {
     handle(state, message.kind, message);
   }
   /**
-   * Whether a leader may rely on this member to elect nobody else (thesis, 6.4.1). A promise from before the start is
-   * unknown, so a start counts as a new promise.
+   * Whether a leader's read lease may rely on this member not to elect another (thesis, 6.4.1). A promise from before a
+   * restart is unknown, so a start counts as a new promise.
    */
   get #hasPromised(): boolean {
     const { leaseTicks = 0, electionTicks } = this.#state.config;
     return leaseTicks > 0 && this.#state.leaderSilence < electionTicks;
   }
-  /** Returns false if the message must be ignored. */
+  /** Handles a message of a higher term. Returns false if the message must be ignored. */
   #meetNewTerm(message: Message): boolean {
     const state = this.#state;
     if (message.kind === 'vote') {
@@ -339,7 +350,7 @@ export class RaftCore {
     return true;
   }
   /**
-   * Refuses a message of an earlier term (5.1). A former leader or pre-candidate also learns the current term.
+   * Rejects a message of an earlier term (5.1). A former leader or pre-candidate also learns the current term.
    * Otherwise, two members could ignore each other forever.
    */
   #answerOldTerm(message: Message): void {
@@ -398,7 +409,7 @@ export class RaftCore {
   /**
    * Removes heartbeats, their replies and snapshot replies from the next Ready, so that they can be sent at once, even
    * while the last Ready is being stored. Otherwise, a slow disk would look like a dead leader. Returns nothing while
-   * the term or vote is not stored, or if this member leads and its disk hangs.
+   * the term or vote is not stored, or if this member leads and its disk is hung.
    */
   takeUrgent(): readonly Message[] {
     const { outbox, role } = this.#state;
@@ -438,8 +449,8 @@ export class RaftCore {
     }
   }
   /**
-   * A leader that lost its vote leads until that change is committed and the others know it (thesis, 4.2.2). Then it
-   * steps down.
+   * A leader that is no longer a voter leads until that change is committed and the others know it (thesis, 4.2.2).
+   * Then it steps down.
    */
   #leaveOffice(leader: Leader): void {
     const { log, config, term } = this.#state;
@@ -448,7 +459,8 @@ export class RaftCore {
     becomeFollower(this.#state, term, undefined);
   }
   /**
-   * Notes that the driver begins to store a snapshot of the state machine. The driver takes no Ready before `compact`.
+   * Records that the driver begins to store a snapshot of the state machine. The driver takes no Ready before
+   * `compact`.
    */
   beginCompaction(): void {
     this.#writing = { ticks: 0, patience: COMPACTION_PATIENCE * this.#state.config.electionTicks };

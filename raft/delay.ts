@@ -1,10 +1,10 @@
 /**
- * How long members wait for each other. On a quiet machine, that is `electionTicks`. On a busy one, messages of a live
- * member are late, and an election would do more harm than good. So each member measures the delay of its own ticks and
- * reports it to the leader. The leader sends the longest delay to the group, and all members wait for that much longer
- * (`patience` in state.ts).
+ * Adapts raft's timeouts to overloaded machines. Normally members wait `electionTicks` for each other. On a busy
+ * machine, the messages of a live member are late, and an election would do more harm than good. So each member
+ * measures the delay of its own ticks and reports it to the leader. The leader sends the longest delay to the group,
+ * and all members wait that much longer (`getSilenceTimeout` in state.ts).
  *
- * Longer waits break no promise of raft, whose safety does not depend on clocks. Leases are short enough for
+ * Longer timeouts are safe, since raft's safety does not depend on clocks. Read leases are short enough for
  * `electionTicks` alone.
  */
 import { patience, type CoreState, type Leader } from './state.js';
@@ -31,7 +31,7 @@ export function noteFollowersDelay(state: CoreState, { progress }: Leader): void
   noteToldDelay(state, Math.max(0, ...present.map(({ delay }) => delay)));
 }
 
-/** Returns the field for a message. It is omitted without a delay, which is the usual case. */
+/** Returns the `delay` field of a message. It is omitted if there is no delay, which is the usual case. */
 export function delayIn(ticks: number): { delay?: number } {
   return ticks > 0 ? { delay: ticks } : {};
 }

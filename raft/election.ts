@@ -1,3 +1,7 @@
+/**
+ * Raft's leader election, with pre-vote. Section numbers refer to the raft paper, and "thesis" to Ongaro's
+ * dissertation.
+ */
 import { becomeLeader } from './leader.js';
 import type { Vote, VoteReply } from './messages.js';
 import { votersOf } from './membership.js';
@@ -6,7 +10,7 @@ import { becomeFollower, enterTerm, leaderOf, mayLead, resetElectionTimer, send,
 
 const SOON_TICKS = 3;
 /**
- * Ticks in which a pre-candidate repeats its requests. By then, members that received the same last heartbeat are ready
+ * For how many ticks a pre-candidate repeats its requests. By then, members that got the same last heartbeat are ready
  * to vote.
  */
 const PRE_VOTE_REPEATS = 2;
@@ -60,13 +64,13 @@ function standSoon(state: CoreState): void {
 }
 
 /**
- * The connection to the leader broke, so its process may have ended and it no longer counts as heard. If it is alive,
- * its next heartbeat corrects that. If even that does not arrive, the other members still hear the leader and refuse
- * the pre-vote (thesis, 9.6).
+ * The connection to the leader broke, so its process may have exited, and this member stops following it. If the leader
+ * is alive, its next heartbeat corrects that. If even that does not arrive, the other members still hear the leader and
+ * refuse the pre-vote (thesis, 9.6).
  */
 export function onLeaderLost(state: CoreState): void {
   becomeFollower(state, state.term, undefined);
-  state.rested = undefined; // the rest has not delayed this news
+  state.rested = undefined; // the idle period (rest.ts) did not delay this detection
   standSoon(state);
 }
 
@@ -79,8 +83,8 @@ export function onTimeoutNow(state: CoreState): void {
 export function onVote(state: CoreState, message: Vote): void {
   const { pre, from } = message;
   if (pre && state.role.name === 'pre-candidate' && message.term > state.term) {
-    // If two members stand at the same time, one gives way. Otherwise, each would have one vote. The other member may
-    // have ignored this member's request while it still heard the leader, so this member repeats it.
+    // If two members campaign at the same time, one gives way. Otherwise, each would have one vote. The other member
+    // may have ignored this member's request while it still heard the leader, so this member repeats it.
     if (!goesBeforeUs(state, message)) return askForPreVote(state, from);
     becomeFollower(state, state.term, undefined);
   }

@@ -1,3 +1,6 @@
+/**
+ * How a raft follower handles the leader's appends, heartbeats and snapshots. Section numbers refer to the raft paper.
+ */
 import { assert } from '../lib/assert.js';
 import { swarmError } from '../lib/errors.js';
 import type { Pieces } from '../lib/pieces.js';
@@ -42,8 +45,8 @@ export function onHeartbeat(state: CoreState, message: Heartbeat): void {
   const { restTicks = 0 } = state.config;
   state.rest = Math.min(message.rest ?? 0, restTicks);
   state.rested = { leader: message.from, ticks: 0 };
-  // The commit index covers only what this member has acknowledged to this leader. With an empty log, it may stem from
-  // an earlier member with the same id.
+  // The heartbeat's commit index covers only what this member has acknowledged to this leader. If the log is empty,
+  // those acknowledgements may have come from an earlier member with the same id.
   const { lastIndex } = state.log;
   if (lastIndex > 0) {
     if (message.commit > lastIndex) throw swarmError('RAFT_LOG_OLD', { last: lastIndex, confirmed: message.commit });

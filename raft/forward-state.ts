@@ -1,25 +1,27 @@
+/**
+ * The bookkeeping for proposals that followers forward to the raft leader (forward.ts), on the sender's and the
+ * leader's side.
+ */
 import type { ErrorCode } from '../lib/errors.js';
 
-/** The reason why a leader refused a proposal, as sent over the wire. */
+/** Why a leader rejected a proposal, as sent over the wire. */
 export interface Refusal {
   readonly code: ErrorCode;
   readonly message: string;
 }
 
-/** The outcome of a proposal that was passed to `forward`. */
+/** The outcome of a forwarded proposal, which is normally its position in the leader's log. */
 export type Placement = { readonly number: number } & (
   | { readonly index: number; readonly term: number }
-  /** It was refused and will never be applied. */
+  /** The proposal was rejected and will never be applied. */
   | { readonly refused: Refusal }
-  /** The leader that received it has lost its office. It may have accepted the proposal or not. */
+  /** The leader that received the proposal has lost its leadership, and may or may not have accepted it. */
   | { readonly unknown: true }
 );
 
 export interface ForwardedProposal {
   readonly data: Uint8Array;
-  /**
-   * The term of the leader that it was sent to, the ticks without a reply since then, and how often it was repeated.
-   */
+  /** Once sent: the leader's term, the number of retries, and the ticks without a reply since the last attempt. */
   sent: { readonly term: number; readonly repeats: number; ticks: number } | undefined;
 }
 
@@ -29,11 +31,11 @@ export class Outbound {
   session: number | undefined;
   number = 0;
   bytes = 0;
-  /** Bytes of those that were sent. */
+  /** Bytes of the proposals that were sent, and have no reply yet. */
   unansweredBytes = 0;
-  /** By number, in ascending order. */
+  /** The proposals without an outcome, by number, in ascending order. */
   readonly waiting = new Map<number, ForwardedProposal>();
-  /** For the next Ready. */
+  /** New outcomes, for the next Ready. */
   news: Placement[] = [];
 
   settle(placement: Placement): void {
@@ -49,20 +51,21 @@ export class Outbound {
   }
 }
 
+/** The index of the new log entry, or the rejection. */
 type Answer = number | Refusal;
 
-/** A leader's replies to the members' forwarded proposals, so that a repeated proposal is accepted only once. */
+/** A leader's replies to forwarded proposals, cached so that a retried proposal is appended only once. */
 export class Inbound {
   readonly #senders = new Map<string, Sender>();
   readonly #memory: number;
 
-  /** `memory`: the replies kept for each member. */
+  /** `capacity`: how many replies are kept for each member. */
   constructor(memory: number) {
     this.#memory = memory;
   }
   /**
    * Returns the earlier reply to this proposal, or the result of `decide` for a new one. Returns undefined if the
-   * earlier reply was discarded.
+   * earlier reply was evicted.
    */
   answer(from: string, session: number, number: number, decide: () => Answer): Answer | undefined {
     const sender: Sender = this.#senders.get(from) ?? { replies: new Map(), floors: new Map() };
@@ -86,6 +89,6 @@ export class Inbound {
 interface Sender {
   /** By session and number, the oldest first. */
   readonly replies: Map<string, { readonly session: number; readonly number: number; readonly answer: Answer }>;
-  /** By session: the number below which replies were discarded. A late message may come from an earlier session. */
+  /** By session: the number below which replies were evicted. A late message may come from an earlier session. */
   readonly floors: Map<number, number>;
 }

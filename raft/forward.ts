@@ -1,7 +1,7 @@
 /**
- * Forwards proposals from other members to the leader. A proposal goes to one leader, in one term, and is repeated
- * until it is answered. The leader accepts it only once. If the term ends without a reply, the outcome is unknown. The
- * caller then gets an error, because a retry could apply the command twice.
+ * Forwards proposals from other members to the leader. A proposal goes to one leader, in one term, and is retried until
+ * it is answered. The leader accepts it only once. If the term ends without a reply, the outcome is unknown. The caller
+ * then gets an error, because a retry could apply the command twice.
  */
 import { assert } from '../lib/assert.js';
 import { SwarmError, swarmError } from '../lib/errors.js';
@@ -10,7 +10,7 @@ import { propose } from './leader.js';
 import type { ForwardReply, Forward } from './messages.js';
 import { leaderOf, patience, send, type CoreState, type Leader } from './state.js';
 
-const QUEUE_MAX = 1000; // by default
+const QUEUE_MAX = 1000;
 const SESSIONS = 2 ** 31;
 
 export function forwardedMaxOf(state: CoreState): number {
@@ -31,27 +31,27 @@ export function forward(state: CoreState, data: Uint8Array): number {
   return outbound.number;
 }
 
-/** Cancels a proposal. Returns true if certainly no leader has received it. */
+/** Cancels a proposal. Returns true if it is certain that no leader has received it. */
 export function withdraw({ outbound }: CoreState, number: number): boolean {
   const proposal = outbound.remove(number);
   return proposal !== undefined && proposal.sent === undefined;
 }
 
-/** Whether `pursueForwards` has anything to do. */
+/** Whether `sendForwards` has anything to do. */
 export function areForwardsDue(state: CoreState): boolean {
   const { outbound, term } = state;
   const led = leaderOf(state) !== undefined;
   for (const proposal of outbound.waiting.values()) {
     if (proposal.sent && proposal.sent.term !== term) return true;
     if (led && isDue(state, proposal)) return true;
-    if (!proposal.sent) return false; // nor are the later ones
+    if (!proposal.sent) return false; // later proposals are not due either
   }
   return false;
 }
 
 /**
- * Whether to send a proposal now. Only some bytes may be unanswered, and each repetition waits twice as long as the one
- * before. Otherwise, they would fill a slow connection, and the replies to the leader's heartbeats would be late.
+ * Limits the bytes in flight, and retries with exponential backoff. Otherwise, proposals would saturate a slow
+ * connection, and the replies to the leader's heartbeats would be late.
  */
 function isDue(state: CoreState, { sent, data }: ForwardedProposal): boolean {
   const { outbound, config } = state;
@@ -75,10 +75,10 @@ export function pursueForwards(state: CoreState): void {
     if (sent && sent.term !== term) outbound.settle({ number, unknown: true });
     else if (role.name === 'leader') outbound.settle({ number, ...placed(state, take(state, role, data)) });
     else if (leader === undefined || !isDue(state, proposal)) {
-      if (!sent) break; // they keep their order
+      if (!sent) break; // proposals are sent in order
     } else if (sent) {
       proposal.sent = { term, repeats: sent.repeats + 1, ticks: 0 };
-      pass([{ number, data }]); // by itself: an older leader ignores a whole message if it cannot read one command
+      pass([{ number, data }]); // alone: an older leader drops a whole message for one unreadable command
     } else {
       proposal.sent = { term, repeats: 0, ticks: 0 };
       outbound.unansweredBytes += data.length;
@@ -92,7 +92,7 @@ export function tickForwards({ outbound }: CoreState): void {
   for (const { sent } of outbound.waiting.values()) if (sent) sent.ticks++;
 }
 
-/** Appends the proposal. Returns the index of the new entry, or the reason for a refusal. */
+/** Appends the proposal. Returns the index of the new entry, or the reason for a rejection. */
 function take(state: CoreState, leader: Leader, data: Uint8Array): number | Refusal {
   try {
     return propose(state, leader, data).index;

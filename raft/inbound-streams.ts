@@ -1,8 +1,8 @@
 /**
- * Streams from other members. The sender is the node in the stream's certificate, and the hello must match it.
+ * The raft streams from other members. Each begins with a hello, whose sender must match the stream's certificate.
  *
- * A member is never heard from two of its processes at once: the hello of a new process closes the streams of earlier
- * ones, whose last messages may still be on their way. The member may have deliberately discarded the state behind
+ * Messages are never accepted from two processes of a member at once: the hello of a new process closes the streams of
+ * earlier ones, whose last messages may still be in flight. The member may have deliberately discarded the state behind
  * them: see docs/internals/raft.md, "Members that come back empty".
  */
 import { Metadata, type ServerReadableStream } from '@grpc/grpc-js';
@@ -35,7 +35,7 @@ export interface InboundOptions {
 export class InboundStreams {
   readonly handlers: RaftHandlers;
   readonly #options: InboundOptions;
-  /** The sender of each accepted stream, and the id of the process that opened it. */
+  /** The sender of each accepted stream. `life` is the incarnation id of the process that opened it. */
   readonly #senders = new Map<Call, { readonly from: string; readonly life: string }>();
   /** A function for each open stream that ends it. */
   readonly #closers = new Map<Call, (reason: SwarmError) => void>();
@@ -82,7 +82,7 @@ export class InboundStreams {
     call.on('error', fail);
     if (this.#closed) fail(swarmError('RAFT_STOPPED', {}));
   }
-  /** Throws the errors of `#check`, MISSING_FIELD, RAFT_MALFORMED. */
+  /** Throws the errors of `#verifyHello`, MISSING_FIELD, RAFT_MALFORMED. */
   #take(call: Call, { hello, messages }: RaftBatch): void {
     const { id, onHello, onMessage } = this.#options;
     if (hello) {

@@ -1,6 +1,7 @@
 /**
- * The keys that seal a log, as a Cipher. A sealed record consists of the key's id (4 random bytes), a nonce (12 random
- * bytes), the ciphertext and its tag. The creator of the ring decides where the keys are stored.
+ * The keys that seal (encrypt and authenticate) the raft log. A sealed record consists of the key's id (4 random
+ * bytes), a nonce (12 random bytes), the ciphertext and its tag. The creator of the ring decides where the keys are
+ * stored.
  */
 import { randomBytes } from 'node:crypto';
 import { must } from '../lib/assert.js';
@@ -31,7 +32,7 @@ export class KeyRing implements Cipher {
   #keys: readonly DataKey[];
   #queue: Promise<void> = Promise.resolve();
 
-  /** `keep` durably replaces the stored keys. A key is not used before it is stored. */
+  /** `persist` durably replaces the stored keys. A key is not used before it is stored. */
   constructor(keys: readonly DataKey[], keep: (keys: readonly DataKey[]) => Promise<void>) {
     this.#keys = keys;
     this.#keep = keep;
@@ -81,8 +82,8 @@ export class KeyRing implements Cipher {
     return () => void this.#resealers.delete(reseal);
   }
   /**
-   * Replaces the keys by the result of `decide`, and stores them. Changes run one after the other. `keep` overrides the
-   * ring's own function.
+   * Replaces the keys with the result of `update`, and stores them. Updates run one at a time. `persist` overrides the
+   * function that was given to the constructor.
    */
   change(decide: (keys: readonly DataKey[]) => readonly DataKey[], keep = this.#keep): Promise<void> {
     const change = this.#queue.then(async () => {

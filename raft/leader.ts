@@ -1,3 +1,7 @@
+/**
+ * The raft leader's logic: appending, replicating and committing entries, membership changes and heartbeats. Section
+ * numbers refer to the raft paper, and "thesis" to Ongaro's dissertation.
+ */
 import { swarmError } from '../lib/errors.js';
 import { entryBytes, type AppendReply, type Entry, type HeartbeatReply, type SnapshotReply } from './messages.js';
 import { delayIn, noteFollowersDelay } from './delay.js';
@@ -21,11 +25,11 @@ import { continueTransfer, tickTransfer } from './transfer.js';
 import { becomeFollower, patience, resetElectionTimer, send, type CoreState, type Leader } from './state.js';
 
 /**
- * Replies kept for each member's proposals. A proposal repeated after more than these gets no reply, and its caller
- * learns that the outcome is unknown.
+ * How many replies to forwarded proposals are cached for each member. A retry of an older proposal gets no reply, and
+ * its caller learns that the outcome is unknown.
  */
 const FORWARDS_REMEMBERED = 10_000;
-const CHUNKS_UNDER_WAY = 4; // unanswered chunks of a snapshot, by default
+const CHUNKS_UNDER_WAY = 4;
 
 export function becomeLeader(state: CoreState): void {
   const { log } = state;
@@ -72,8 +76,8 @@ function push(state: CoreState, leader: Leader, entry: Entry): void {
 }
 
 /**
- * Appends the configuration that results from the changes. It is in force at once (thesis, 4.1). Only one change may be
- * pending, and only after an entry of the leader's own term is committed. Otherwise, two leaders could each commit a
+ * Appends the configuration that results from the changes. It takes effect at once (thesis, 4.1). Only one change may
+ * be pending, and only after an entry of the leader's own term is committed. Otherwise, two leaders could each commit a
  * change that the other does not know (Ongaro, "bug in single-server membership changes", raft-dev, 2015). Throws
  * RAFT_MEMBERS_BUSY, RAFT_LAST_MEMBER, RAFT_TRANSFERRING.
  */
@@ -221,7 +225,7 @@ export function onHeartbeatReply(state: CoreState, message: HeartbeatReply): voi
 
 /**
  * Checks whether unanswered appends were lost. It sends an empty append that follows all of them. If entries are
- * missing, the follower refuses it, and the leader starts to probe.
+ * missing, the follower rejects it, and the leader starts to probe.
  */
 function askWhereItStands(state: CoreState, to: string, progress: Progress): void {
   const prevIndex = progress.next - 1;

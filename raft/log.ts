@@ -4,8 +4,9 @@ import type { Membership } from './membership.js';
 import { entryBytes, type Entry, type Snapshot } from './messages.js';
 
 /**
- * The log in memory, starting after `base`. Invariants: base.index <= applied <= committed <= lastIndex, base.index <=
- * stable <= lastIndex, base.index <= snapshot.index <= committed.
+ * The raft log in memory. It starts after `base`, the last entry that was compacted away. Section numbers refer to the
+ * raft paper. Invariants: base.index <= applied <= committed <= lastIndex, base.index <= stable <= lastIndex,
+ * base.index <= snapshot.index <= committed.
  */
 export class RaftLog {
   /** The latest snapshot: of this member's state machine, or a leader's snapshot that was ahead of this log. */
@@ -114,8 +115,8 @@ export class RaftLog {
     this.#history.add(news);
   }
   /**
-   * Returns the last place up to `index` whose term is at most `term`. Two logs that differ here cannot agree at a
-   * later place.
+   * Returns the last position up to `index` whose term is at most `term`. If two logs differ at `index`, that is the
+   * latest position at which they can agree.
    */
   lastNotAfter(index: number, term: number): { index: number; term: number } {
     for (let i = Math.min(index, this.lastIndex); ; i--) {
@@ -129,7 +130,7 @@ export class RaftLog {
     assert(index <= this.lastIndex, `commit index ${index} is in the log, which ends at ${this.lastIndex}`);
     this.committed = index;
   }
-  /** Notes that the entry is on disk. It is ignored if the entry was replaced during the write. */
+  /** Records that the entry is on disk. Does nothing if the entry was replaced during the write. */
   stableTo(index: number, term: number): void {
     if (index > this.stable && this.matches(index, term)) this.stable = index;
   }
@@ -164,7 +165,7 @@ export class RaftLog {
     this.#entries.splice(0, index - this.#base.index);
     this.#base = { index, term };
   }
-  /** Returns the index after which at most `count` entries follow up to `last`, of at most `bytes` in total. */
+  /** Returns the new base index, so that at most `count` entries up to `last` are kept, of at most `bytes` in total. */
   #keptFrom(last: number, count: number, bytes: number): number {
     let index = last;
     for (let left = bytes; index > this.#base.index && last - index < count; index--) {

@@ -9,7 +9,7 @@ interface Configuration {
 
 /**
  * The group's configurations in one log: that of the snapshot, and those of the entries after it. A member uses the
- * latest one in its log, committed or not (4.1). If its entry is replaced, the previous one is in force again.
+ * latest one in its log, committed or not (4.1). If its entry is replaced, the previous one applies again.
  */
 export class MembershipHistory {
   /** Never empty. Sorted by index. */

@@ -1,4 +1,7 @@
-/** The configuration of a group as a value. The log's `members` entries contain it (thesis, chapter 4). */
+/**
+ * The configuration of a raft group: who votes, and who only gets the log. The log's `members` entries contain it.
+ * Section numbers refer to chapter 4 of Ongaro's thesis.
+ */
 import { swarmError } from '../lib/errors.js';
 
 export interface Membership {
@@ -70,7 +73,7 @@ export function leaveJoint({ members, learners = [] }: Membership): Membership {
   return membershipOf(members, [], learners);
 }
 
-/** Copies only the fields of Membership from a larger value, such as a snapshot. */
+/** Copies only the fields of the configuration from a larger value, such as a snapshot. */
 export function membershipIn({ members, outgoing = [], learners = [] }: Membership): Membership {
   return membershipOf(members, outgoing, learners);
 }

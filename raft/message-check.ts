@@ -1,6 +1,7 @@
 /**
- * Checks that do not depend on the receiver's state. Raft trusts other managers and does not guard against lies. But a
- * broken manager must not crash the others, so an invalid message ends its stream.
+ * Validates incoming raft messages, as far as that does not depend on the receiver's state. Raft trusts other managers
+ * and does not guard against Byzantine faults. But a broken manager must not crash the others, so an invalid message
+ * ends its stream.
  */
 import { limits } from '../lib/limits.js';
 import { decodeMembership, type Membership } from './membership.js';
@@ -8,7 +9,7 @@ import type { Append, Entry, InstallSnapshot, Message, Read, ReadReply } from '.
 
 const KINDS: readonly string[] = ['command', 'noop', 'members'] satisfies Entry['kind'][];
 
-/** Returns the error in the message, or undefined. */
+/** Returns a description of what is wrong with the message, or undefined. */
 export function flawOf(message: Message): string | undefined {
   const wild = numbersOf(message).find((number) => !isCount(number));
   if (wild !== undefined) return `${message.kind}: ${wild} is not a valid term, index or number`;

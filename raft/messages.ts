@@ -1,5 +1,6 @@
 /**
- * The data that members store and send. Field names follow figure 2 of the raft paper (Ongaro and Ousterhout, 2014).
+ * The data that raft members store and send. Field names follow figure 2 of the raft paper (Ongaro and Ousterhout,
+ * 2014). Section numbers refer to that paper, and "thesis" to Ongaro's dissertation.
  */
 import type { Pieces } from '../lib/pieces.js';
 import type { Refusal } from './forward-state.js';
@@ -16,7 +17,9 @@ export interface Entry {
   readonly data: Uint8Array;
 }
 
-/** State that a member must keep over a restart, besides its log. `vote` is empty if it has not voted in this term. */
+/**
+ * State that a member must persist across restarts, besides its log. `vote` is empty if it has not voted in this term.
+ */
 export interface HardState {
   readonly term: number;
   readonly vote: string;
@@ -30,7 +33,7 @@ export interface HardState {
    * format 1 have none.
    */
   readonly owner?: string;
-  /** See RaftNodeOptions.group. The driver adds it as well. */
+  /** The id of the group's incarnation (see RaftNodeOptions.group). The driver adds it as well. */
   readonly group?: string;
 }
 
@@ -77,11 +80,11 @@ export interface Append extends Envelope<'append'> {
 }
 /** Answers an append or a snapshot. */
 export interface AppendReply extends Envelope<'append-reply'> {
-  /** If accepted: the logs agree up to this index. If refused: the `prevIndex` of the refused append. */
+  /** If accepted: the logs agree up to this index. If rejected: the `prevIndex` of the rejected append. */
   readonly index: number;
   /**
-   * Present if the append was refused: the last place where the follower's log may agree with the leader's (5.3, last
-   * part).
+   * Present if the append was rejected: the last position where the follower's log may agree with the leader's (5.3,
+   * last part).
    */
   readonly conflict?: { readonly index: number; readonly term: number };
 }
@@ -89,16 +92,16 @@ export interface Heartbeat extends Envelope<'heartbeat'> {
   readonly commit: number;
   /** Number of the leader's heartbeat round. A member that replies to it still follows this leader (thesis, 6.4). */
   readonly round?: number;
-  /** Longest delay of members' ticks, in ticks (delay.ts). Default: 0. */
+  /** The longest scheduling delay of any member, in ticks, which all add to their timeouts (delay.ts). Default: 0. */
   readonly delay?: number;
-  /** Ticks by which the next heartbeat may come later (rest.ts). Default: 0. */
+  /** While the group is idle: by how many ticks the next heartbeat may come later than usual (rest.ts). Default: 0. */
   readonly rest?: number;
 }
 export interface HeartbeatReply extends Envelope<'heartbeat-reply'> {
   readonly round?: number;
-  /** The sender's own delay, in ticks. */
+  /** The sender's own scheduling delay, in ticks. */
   readonly delay?: number;
-  /** The longest rest that the sender allows, in ticks. Default: 0. */
+  /** The highest `rest` that the sender accepts in a heartbeat, in ticks. Default: 0. */
   readonly rest?: number;
 }
 /** A follower requests the index at which its reads up to `number` may be answered (thesis, 6.4). */
@@ -128,14 +131,14 @@ export interface SnapshotReply extends Envelope<'snapshot-reply'> {
 /** The leader asks the receiver to stand for election at once (thesis, 3.10). */
 export type TimeoutNow = Envelope<'timeout-now'>;
 
-/** Sends proposals from a member that does not lead to the leader. Numbers are unique within the sender's session. */
+/** Forwards proposals from another member to the leader. Numbers are unique within the sender's session. */
 export interface Forward extends Envelope<'forward'> {
   readonly session: number;
   readonly proposals: readonly { readonly number: number; readonly data: Uint8Array }[];
 }
 export interface ForwardReply extends Envelope<'forward-reply'> {
   readonly session: number;
-  /** The index of the entry in the leader's term, or the reason for a refusal. */
+  /** The index of the entry in the leader's term, or the reason for a rejection. */
   readonly answers: readonly { readonly number: number; readonly answer: number | Refusal }[];
 }
 

@@ -17,7 +17,7 @@ export interface RaftNodeOptions<Result> {
   readonly log: Log;
   /** Required if there are other members. */
   readonly transport?: RaftTransport;
-  /** Members of a new group, the same list on each of them. Refused if the storage already contains a group. */
+  /** Members of a new group, the same list on each of them. Rejected if the storage already contains a group. */
   readonly bootstrap?: readonly string[];
   /**
    * Incarnation of the group that this log belongs to: any unique text, given with `bootstrap` and `join` and stored
@@ -39,7 +39,7 @@ export interface RaftNodeOptions<Result> {
    * resumed.
    */
   readonly trustClocks?: boolean;
-  /** Called once when the member cannot continue. The process should end. */
+  /** Called once when the member cannot continue. The process should exit. */
   readonly onFatal?: (error: Error) => void;
   /**
    * Number of entries after which the log is compacted. A function is called for each check. Default, also for 0:
@@ -48,12 +48,12 @@ export interface RaftNodeOptions<Result> {
   readonly snapshotEntries?: number | (() => number);
 }
 
-/** The snapshots that a member has taken since it was opened. */
+/** Statistics of the snapshots that a member has taken since it was opened. */
 export interface Compaction {
   readonly count: number;
-  /** Of all together. */
+  /** The total duration of all snapshots. */
   readonly took: Millis;
-  /** Of the last one, or else of the one that it was opened with. */
+  /** The size of the last snapshot, or else of the one that the member was opened with. */
   readonly bytes: number;
 }
 

@@ -1,15 +1,15 @@
 /**
- * The driver of one member.
+ * The driver of one raft member: it does the I/O for the pure state machine in core.ts.
  *
  * Owns: the core, its storage, the calls of the state machine, and the callers that wait for their proposals.
  * Watches: proposals, messages from other members, the ticks of ticker.ts.
  * Writes: the stored log; messages to other members.
- * Never: applies, answers or sends anything that is not durable, except a leader's entries, which others may write at
- *   the same time. Never continues after a failed write or apply, since it may no longer agree with what it promised.
- *   The process must restart and replay the log.
+ * Never: applies, answers or sends anything that is not durable, except a leader's entries, which followers may write
+ * at the same time. Never continues after a failed write or apply, since its state may contradict what it has promised.
+ * The process must restart and replay the log.
  *
- * One loop handles one Ready after the other. The next write includes everything proposed during the last one (group
- * commit).
+ * One loop handles one Ready (the core's batch of work) after the other. The next write includes everything proposed
+ * during the last one (group commit).
  */
 import { assert } from '../lib/assert.js';
 import type { Cancel, Millis } from '../lib/clock.js';
@@ -66,7 +66,7 @@ export class RaftNode<Result> {
   readonly #leading = new Announced(false);
   readonly #leader = new Announced<string | undefined>(undefined);
   readonly #membership: Announced<Membership>;
-  /** See RaftNodeOptions.group. Empty if none was ever given. */
+  /** The id of the group's incarnation (see RaftNodeOptions.group). Empty if none was ever given. */
   readonly group: string;
   readonly #applier: Applier;
   readonly #compactor: Compactor;
@@ -121,7 +121,7 @@ export class RaftNode<Result> {
 
   /**
    * Resolves with the state machine's result, once the entry is durable on a majority and applied here. A member that
-   * does not lead forwards the proposal, and waits if there is no leader. With `asLeader`, it refuses the proposal
+   * does not lead forwards the proposal, and waits if there is no leader. With `asLeader`, it rejects the proposal
    * instead, for loops that must stop writing when another member leads. Rejects with RAFT_ENTRY_TOO_LARGE,
    * RAFT_COMMAND_UNKNOWN, LIMIT_REACHED, RAFT_NOT_LEADER, RAFT_NO_QUORUM, RAFT_TRANSFERRING or RAFT_STOPPED, and with
    * RAFT_OUTCOME_UNKNOWN if the leader changes meanwhile.
@@ -251,7 +251,7 @@ export class RaftNode<Result> {
   get #patienceMs(): Millis {
     return Math.min(PATIENCE_MS_MAX, PATIENCE_TIMEOUTS * this.#core.patience * TICK_MS);
   }
-  /** Deadline of a call that starts now. */
+  /** Deadline of a call that starts now, and may have to wait for a leader. */
   get #patience(): Millis {
     return this.#options.clock.monotonic() + this.#patienceMs;
   }
@@ -271,7 +271,7 @@ export class RaftNode<Result> {
     });
   }
 
-  /** Passes an event from outside the loop to the core. */
+  /** Passes a tick or a network event to the core, and wakes the loop. */
   #tell(happening: () => void): void {
     if (this.#stopped) return;
     try {
@@ -376,7 +376,7 @@ export class RaftNode<Result> {
    */
   #applyStored(): void {
     const pause = this.#applier.apply(this.#core.committedOnDisk(this.#applied.index));
-    void pause?.then(() => this.#tell(() => undefined)); // which continues here, if the write is still under way
+    void pause?.then(() => this.#tell(() => undefined)); // calls this again, if the write is still in progress
     this.#reads.applied(this.#applied.index);
   }
 

@@ -1,4 +1,4 @@
-/** One stream of messages to one member, on its own connection, from the first attempt to its end. */
+/** One gRPC stream of raft messages to one member, on its own connection, from the connection attempt to its end. */
 import type { ClientWritableStream, ServiceError } from '@grpc/grpc-js';
 import type { Cancel, Clock, Millis } from '../lib/clock.js';
 import { hasCode, type ErrorCode, type SwarmError } from '../lib/errors.js';
@@ -15,13 +15,16 @@ import type { Message } from './messages.js';
 import { messageBytes, toWire } from './wire.js';
 
 /**
- * A cut link drops packets silently. The attempt is then abandoned, so that the next one finds the member soon after
- * the link is restored.
+ * A network partition drops packets silently. The attempt is then abandoned, so that the next one finds the member soon
+ * after the network is restored.
  */
 const ACCEPT_MS: Millis = 2_000;
-/** A member whose host answers may be overloaded. In the end, another of its addresses may serve better. */
+/**
+ * The timeout is extended while the member's host responds, since the member may be overloaded. But only this often,
+ * since another of its addresses may work better.
+ */
 const ACCEPT_EXTENSIONS = 15;
-/** Errors by which the other side refuses this member. */
+/** Errors with which the other side rejects this member. */
 const REFUSALS: readonly ErrorCode[] = [
   'NODE_REMOVED',
   'RAFT_OTHER_GROUP',
@@ -38,7 +41,7 @@ export type LinkEnd =
   | { readonly kind: 'closed' }
   /** No reply in time. */
   | { readonly kind: 'timeout' }
-  /** The other member refuses this one. */
+  /** The other member rejects this one. */
   | { readonly kind: 'refused'; readonly error: SwarmError }
   /** No process listens there, or the connection broke. */
   | { readonly kind: 'broken'; readonly error: SwarmError };
@@ -69,8 +72,8 @@ export class PeerLink {
   /** Bytes that the connection has not accepted yet. */
   #pending = 0;
   /**
-   * Messages that go together once the present write has ended. gRPC needs a turn of the event loop for each write. So
-   * with a write for each, a member whose turns are long would fall further behind in every turn.
+   * Messages that are batched until the current write completes. gRPC needs a turn of the event loop for each write. So
+   * with one write per message, a member whose turns are long would fall further behind in every turn.
    */
   #waiting: Message[] = [];
   #isWriting = false;
@@ -103,7 +106,7 @@ export class PeerLink {
   get accepted(): boolean {
     return this.#accepted;
   }
-  /** Whether this member's certificate has changed since the first attempt, which may have used the earlier one. */
+  /** Whether this member's certificate has been renewed since this link was opened. */
   get isOutdated(): boolean {
     return this.#identity !== this.#options.dialer.identity.current;
   }

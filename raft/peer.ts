@@ -1,9 +1,10 @@
 /**
- * The outgoing messages for one member.
+ * Sends raft messages to one other member.
  *
- * Owns: a queue of messages, the stream that carries them, and the wait before the next attempt to connect.
+ * Owns: a queue of messages, the stream that carries them, and the backoff before the next attempt to connect.
  * Watches: that stream, the clock.
- * Never: keeps messages after a failed attempt, since raft will have repeated them by the next one; exceeds its limit.
+ * Never: keeps messages after a failed attempt, since raft resends them by the next one; lets the queue exceed its
+ * limit.
  */
 import type { Cancel, Clock, Millis } from '../lib/clock.js';
 import type { SwarmError } from '../lib/errors.js';
@@ -18,14 +19,14 @@ import { messageBytes } from './wire.js';
 const RETRY_FIRST_MS: Millis = 50;
 const RETRY_MOST_MS: Millis = 500;
 /**
- * How long a commit notice may wait for another message to the same member. The next append contains the notice. This
- * saves half of all messages while one write follows the other. Reads do not depend on it: a member that has to answer
- * one requests the index itself.
+ * A commit notice is an append without entries, which only carries the commit index. It waits this long for the next
+ * append to the same member, which supersedes it. This saves half of all messages while one write follows the other.
+ * Reads do not depend on the notice: a member that has to answer a read requests the index itself.
  */
 const NOTICE_MS: Millis = 2;
-/** A peer that refuses this member rarely changes its mind, so retries are slow. */
+/** A rejection by a peer is usually permanent, so retries are slow. */
 const REFUSED_MS: Millis = 5_000;
-/** The next attempt to replace a stream that still works. There is no hurry. */
+/** The delay before retrying to replace a stream after a certificate renewal. The old stream still works meanwhile. */
 const RENEW_AGAIN_MS: Millis = 5_000;
 
 export interface PeerOptions {
@@ -44,7 +45,7 @@ export class Peer {
   readonly #options: PeerOptions;
   #queue: Message[] = [];
   #queuedBytes = 0;
-  /** An append without entries, which waits to be merged with another message. */
+  /** The pending commit notice. */
   #notice: Message | undefined;
   #cancelNotice: Cancel | undefined;
   /** The current stream, open or connecting. */
@@ -54,7 +55,7 @@ export class Peer {
   #cancelRetry: Cancel | undefined;
   #cancelRenewal: Cancel | undefined;
   #failures = 0;
-  /** The reason for which the peer refuses this member. */
+  /** The error with which the peer rejects this member. */
   #refused: SwarmError | undefined;
   #kept = false;
   #closed = false;
@@ -102,7 +103,7 @@ export class Peer {
     this.#kept = kept;
     if (kept) this.#connect();
   }
-  /** Notes that the peer has just connected to this member: it is alive, and at its first address. */
+  /** Called when the peer has just connected to this member: it is alive, and at its first address. */
   heardOf(): void {
     const { addresses } = this.#options;
     if (this.#refused || this.#closed) return;

@@ -7,7 +7,7 @@ export interface PeerStatus {
   readonly match: number;
   /** Whether one append is enough to send all committed entries that the follower lacks. */
   readonly isNear: boolean;
-  /** Ticks since its last message to the leader, except those of a rest in which none was expected. */
+  /** Ticks since the follower's last message, not counting idle periods in which none was expected (rest.ts). */
   readonly silentTicks: number;
 }
 
@@ -29,11 +29,14 @@ export class Progress {
   /** Whether a message arrived since the last check of the quorum. */
   active = true;
   silentTicks = 0;
-  /** The latest heartbeat round that it has replied to. */
+  /** The latest heartbeat round that the follower has replied to. */
   round = 0;
-  /** Delay of its ticks, in ticks, as it reports it. */
+  /** The scheduling delay that the follower reports, in ticks (delay.ts). */
   delay = 0;
-  /** The longest rest that it allows, in ticks. 0 until it has replied on its current connection. */
+  /**
+   * The longest extra heartbeat pause that the follower allows (rest.ts), in ticks. 0 until it has replied on its
+   * current connection.
+   */
   restMax = 0;
   readonly #window: number;
   readonly #bytesMax: number;
@@ -71,7 +74,7 @@ export class Progress {
     const unproven = this.state === 'probe' && this.match < lastIndex;
     return !this.paused && (unproven || this.next <= lastIndex || Math.min(committed, this.next - 1) > this.commitSent);
   }
-  /** Notes that an append with these entries and this commit index was sent. */
+  /** Records that an append with these entries and this commit index was sent. */
   sent(entries: readonly Entry[], commit: number): void {
     if (this.state === 'probe') this.#probeSent = true;
     const last = entries.at(-1);
@@ -90,7 +93,7 @@ export class Progress {
     this.#become('snapshot');
     this.#sending = sending;
   }
-  /** Notes that the follower's log agrees up to `index`. Returns true if that is new. */
+  /** Records that the follower's log agrees up to `index`. Returns true if that is new. */
   accepted(index: number): boolean {
     const news = index > this.match;
     this.match = Math.max(this.match, index);
@@ -103,7 +106,9 @@ export class Progress {
     }
     return news;
   }
-  /** Notes that the append after `prevIndex` was refused. The logs may agree at `hint`. Stale replies are ignored. */
+  /**
+   * Records that the append after `prevIndex` was rejected. The logs may agree at `hint`. Stale replies are ignored.
+   */
   rejected(prevIndex: number, hint: number): void {
     if (this.state === 'replicate' && prevIndex > this.match) this.suspect();
     if (this.state !== 'probe' || prevIndex !== this.next - 1) return;
@@ -115,16 +120,16 @@ export class Progress {
     this.#become('probe');
     this.next = this.match + 1;
   }
-  /** Notes that the connection broke, so messages on their way may be lost. */
+  /** The connection broke, so messages in flight may be lost. */
   lost(): void {
     this.restMax = 0;
     if (this.state === 'replicate') this.suspect();
     this.#sending?.lost();
   }
   /**
-   * Notes a heartbeat reply, so a lost probe may be repeated. If a snapshot has made no progress for `patience` ticks,
-   * the leader asks how much has arrived and continues there. If `latest`, the index of the latest snapshot, is newer,
-   * it starts over with that one.
+   * After a heartbeat reply, a lost probe may be repeated. If a snapshot has made no progress for `timeoutTicks`, the
+   * leader asks how much has arrived and continues there. If there is a newer snapshot by then, it starts over with
+   * that one.
    */
   alive(patience: number, latest: number): void {
     this.heard();

@@ -42,8 +42,8 @@ export class ProposalWaiters<Result> {
     this.#forwarded.set(number, { waiter, deadline });
   }
   /**
-   * Sets a new deadline for the forwarded proposals after `number`, which was answered. They may have waited for that,
-   * since the leader gets only some at a time.
+   * Sets a new deadline for the forwarded proposals after `number`, which was just answered. They may have been queued
+   * behind it, since only a limited amount is in flight to the leader.
    */
   renew(number: number, deadline: Millis): void {
     for (const [later, forwarded] of this.#forwarded) if (later > number) forwarded.deadline = deadline;
@@ -86,8 +86,8 @@ export class ProposalWaiters<Result> {
     for (const placed of this.#placed.values()) placed.deadline ??= deadline;
   }
   /**
-   * Rejects expired proposals. `withdraw` returns true if certainly no leader has received the proposal. Only then the
-   * error is `reason`, and otherwise that the outcome is unknown.
+   * Rejects expired proposals. `withdraw` returns true if it is certain that no leader has received the proposal. Only
+   * then is the error `reason`; otherwise it is RAFT_OUTCOME_UNKNOWN.
    */
   expire(now: Millis, withdraw: (number: number) => boolean, reason: () => Error): void {
     this.#reject((_, { deadline }) => deadline !== undefined && deadline <= now, unknown);

@@ -1,3 +1,7 @@
+/**
+ * Majority arithmetic for raft's elections and commits. Section numbers refer to the raft paper, and "thesis" to
+ * Ongaro's dissertation.
+ */
 import type { Membership } from './membership.js';
 
 /** Returns the number of votes or acknowledgements that decide: more than half of the members. */
@@ -27,12 +31,12 @@ function halves({ members, outgoing = [] }: Membership): readonly (readonly stri
   return outgoing.length > 0 ? [members, outgoing] : [members];
 }
 
-/** `committedIndex` for a configuration. `matchOf` returns the highest number that a member has reached. */
+/** `computeMajorityIndex` for a configuration, which may be joint. `getMatch` returns the highest index of a member. */
 export function agreedIndex(membership: Membership, matchOf: (id: string) => number): number {
   return Math.min(...halves(membership).map((ids) => committedIndex(ids.map(matchOf))));
 }
 
-/** `countVotes` for a configuration. */
+/** `countVotes` for a configuration, which may be joint. */
 export function electionResult(membership: Membership, votes: ReadonlyMap<string, boolean>): VoteResult {
   const results = halves(membership).map((ids) => countVotes(ids, votes));
   if (results.includes('lost')) return 'lost';

@@ -1,3 +1,8 @@
+/**
+ * The state of raft's linearizable reads (reads.ts). Each member numbers its reads, and the leader confirms them with a
+ * round of heartbeats.
+ */
+
 /** All reads up to `number` may be answered once the entry `index` is applied. */
 export interface ConfirmedReads {
   readonly number: number;
@@ -8,7 +13,7 @@ export interface ConfirmedReads {
 export class Reads {
   issued = 0;
   confirmed = 0;
-  /** For the next Ready. */
+  /** The latest confirmation, for the next Ready. */
   news: ConfirmedReads | undefined;
   /** The latest request to a leader. */
   asked = { term: 0, number: 0 };
@@ -41,9 +46,10 @@ export class Rounds {
   /** Reads for the next round. */
   waiting = new Map<string, number>();
   /**
-   * When the latest round with replies from a majority was sent. For a while after that, no other leader is elected.
+   * When the latest round with replies from a majority was sent. This starts the read lease, during which no other
+   * leader is elected.
    */
   leaseFrom: number | undefined;
-  /** Rounds up to this number cannot start a lease, because the clock stood still or a transfer began. */
+  /** Rounds up to this number cannot start a lease, because the process was paused or a leadership transfer began. */
   distrusted = 0;
 }

@@ -22,7 +22,7 @@ export function requestRead({ reads, config }: CoreState): number {
   return ++reads.issued;
 }
 
-/** Whether `pursueReads` has anything to do. */
+/** Whether `sendReads` has anything to do. */
 export function areReadsDue(state: CoreState): boolean {
   const { role, term, log } = state;
   if (role.name !== 'leader') return isOwnDue(state) && leaderOf(state) !== undefined;
@@ -67,7 +67,7 @@ function holdsLease({ config: { leaseTicks = 0 } }: CoreState, { rounds }: Leade
  * then calls `concludeRounds`.
  */
 export function openRound({ log, term }: CoreState, { rounds }: Leader): number {
-  // Before that, the commit index may be behind acknowledged entries (6.4).
+  // Until an entry of this term is committed, the commit index may be behind acknowledged entries (6.4).
   const ownTerm = log.termAt(log.committed) === term;
   const reads = ownTerm ? rounds.waiting : new Map<string, number>();
   if (ownTerm) rounds.waiting = new Map();
@@ -112,7 +112,7 @@ export function repeatReads({ reads }: CoreState): void {
 }
 
 /**
- * Ends the current lease, and ignores rounds that were already sent. Needed when the clock stood still, since other
+ * Ends the current lease, and ignores rounds that were already sent. Needed after the process was paused, since other
  * members may have elected a new leader meanwhile.
  */
 export function distrustLease({ rounds }: Leader): void {

@@ -1,10 +1,10 @@
 /**
- * Rebuilds groups without consensus: from one survivor when the others are permanently lost, or from a state that was
- * kept elsewhere. Consensus forbids both by design. So the new group gets a new `group` id, and remaining members of
- * the old group are refused and cannot restore its decisions. Only an operator may decide that the others are lost.
+ * Disaster recovery. Rebuilds a raft group without consensus: from one survivor when the others are permanently lost,
+ * or from a backup. Consensus forbids both by design. So the new group gets a new `group` id, and remaining members of
+ * the old group are rejected and cannot restore its decisions. Only an operator may decide that the others are lost.
  *
  * Each function makes one atomic, synced write to the storage of a member that is not running. A crash leaves either
- * the old group or the complete new one, and a repetition is harmless.
+ * the old group or the complete new one, and running it again is harmless.
  */
 import { assert } from '../lib/assert.js';
 import { swarmError } from '../lib/errors.js';
@@ -18,7 +18,7 @@ import type { RaftStorage } from './storage.js';
 export interface NewGroup {
   /** The only member. */
   readonly id: string;
-  /** See RaftNodeOptions.group. */
+  /** The id of the group's new incarnation (see RaftNodeOptions.group). */
   readonly group: string;
 }
 
@@ -52,9 +52,9 @@ export function aloneFrom(stored: Stored, { id, group }: NewGroup, command?: Uin
 }
 
 /**
- * Leaves `id` as the only member of the group in `storage`, which must belong to it and must not be in use. `closing`
- * creates the last command from the content of the log. Throws RAFT_GROUP_MISSING if there is no state to continue
- * from, RAFT_FOREIGN, and the errors of a damaged or used storage.
+ * Leaves `id` as the only member of the group in `storage`, which must belong to it and must not be in use.
+ * `buildLastCommand` creates the last command from the content of the log. Throws RAFT_GROUP_MISSING if there is no
+ * state to continue from, RAFT_FOREIGN, and the errors of a storage that is damaged or in use.
  */
 export async function restartAlone(
   storage: RaftStorage,

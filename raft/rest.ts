@@ -1,9 +1,10 @@
 /**
- * A group with nothing to do rests: its leader sends heartbeats less often, and says in each for how many ticks more
- * it will be silent. Followers do not count these ticks against it, unless they wait for it. So a write or a read
- * notices a lost leader as soon as ever, and only a group that nobody uses notices it later, by one rest at most.
+ * Quiescence of an idle raft group. The leader sends heartbeats less often, and announces in each a "rest": the number
+ * of extra ticks until the next one. Followers do not count these ticks toward their election timeout, unless they have
+ * a write or a read that waits for the leader. So writes and reads detect a lost leader as fast as ever, and only an
+ * unused group detects it later, by one rest at most.
  *
- * Like any timeout, a rest decides when a member stands for election, and never who may win.
+ * Like any timeout, a rest affects when a member stands for election, and never who may win.
  */
 import type { Message } from './messages.js';
 import type { CoreState, Leader } from './state.js';
@@ -11,7 +12,7 @@ import type { CoreState, Leader } from './state.js';
 /** A follower's driver sleeps for this much longer than the rest, so that the next heartbeat comes first. */
 const SLACK_TICKS = 2;
 
-/** Returns the field for a message. It is omitted without a rest. */
+/** Returns the `rest` field of a message. It is omitted if there is no rest. */
 export function restIn(ticks = 0): { rest?: number } {
   return ticks > 0 ? { rest: ticks } : {};
 }
@@ -23,8 +24,8 @@ export function restAllowed(state: CoreState, leader: Leader): number {
 }
 
 /**
- * Whether all members have the whole log, and answer. One that misses a heartbeat ends the rest well before it stands
- * for election, so the others hear the leader and refuse it.
+ * Whether all members have the whole log, and respond. A follower that misses a heartbeat ends the rest well before it
+ * stands for election, so the others still hear the leader and refuse their votes.
  */
 function isSettled({ log, config }: CoreState, { progress, transfer }: Leader): boolean {
   if (transfer || log.committed < log.lastIndex) return false;
@@ -44,7 +45,10 @@ function isResting(state: CoreState): boolean {
   return state.role.name === 'leader' ? isSettled(state, state.role) : !waitsForLeader(state);
 }
 
-/** A leader's rest ends unless the message is what it expects, since the sender may be counting its silence. */
+/**
+ * Any message but the expected heartbeat reply ends a leader's rest, since the sender may be counting the leader's
+ * silence.
+ */
 export function noteMessage(state: CoreState, message: Message): void {
   const { role } = state;
   if (message.from === state.rested?.leader) state.rested.ticks = 0;
@@ -52,7 +56,9 @@ export function noteMessage(state: CoreState, message: Message): void {
   if (message.kind !== 'heartbeat-reply' || message.round !== role.rounds.number) state.rest = 0;
 }
 
-/** A new leader counts the last rest as silence of the old one, so that it is not declared gone later because of it. */
+/**
+ * A new leader counts the last rest as silence of the old leader, so that the rest does not delay declaring it failed.
+ */
 export function countRestAsSilence(state: CoreState, { progress }: Leader): void {
   const { rested } = state;
   const old = rested && progress.get(rested.leader);
@@ -60,7 +66,7 @@ export function countRestAsSilence(state: CoreState, { progress }: Leader): void
   state.rested = undefined;
 }
 
-/** Counts one tick. Returns true if it is one of the rest, which counts for no timeout. */
+/** Counts one tick. Returns true if the tick belongs to a rest, and so counts toward no timeout. */
 export function tickRest(state: CoreState): boolean {
   const { role } = state;
   if (!isResting(state)) {

@@ -3,8 +3,8 @@ import type { Pieces } from '../lib/pieces.js';
 import type { InstallSnapshot } from './messages.js';
 
 /**
- * A leader's snapshot that arrives in chunks. Chunks belong together if index and term are equal, since a term has one
- * leader. A chunk that leaves a gap is dropped, and the leader learns where to continue.
+ * Assembles a raft leader's snapshot from its chunks. Chunks belong together if index and term are equal, since a term
+ * has one leader. A chunk that leaves a gap is dropped, and the leader learns where to continue.
  */
 export class SnapshotReceiving {
   readonly #term: number;

@@ -2,10 +2,10 @@ import { bytesBetween, sizeOf, type Pieces } from '../lib/pieces.js';
 import type { Snapshot } from './messages.js';
 
 /**
- * The transfer of a snapshot to one follower, in chunks (section 7, figure 13). A few chunks are sent at a time. The
- * follower reports how much it has received without a gap. If there is no progress, the leader asks for the follower's
- * position as soon as the follower is known to be reachable. Only the answer to that question may move the transfer
- * back. Otherwise, every late reply would cause chunks to be sent twice.
+ * Sends a raft snapshot to one follower, in chunks (raft paper, section 7 and figure 13). A few chunks are sent at a
+ * time. The follower reports how much it has received without a gap. If there is no progress, the leader asks for the
+ * follower's position as soon as the follower is known to be reachable. Only the reply to that query may move the
+ * transfer back. Otherwise, every late reply would cause chunks to be sent twice.
  */
 export class SnapshotSending {
   readonly snapshot: Omit<Snapshot, 'data'>;
@@ -18,7 +18,7 @@ export class SnapshotSending {
   #next = 0;
   #idleTicks = 0;
   /**
-   * Whether to ask for the follower's position. `due`: with the next chunk. Each transfer begins with this question.
+   * Whether the follower's position must be queried. `due`: the next chunk is the query. Each transfer begins with one.
    */
   #question: 'none' | 'due' | 'sent' = 'due';
 
@@ -42,7 +42,7 @@ export class SnapshotSending {
     if (this.#question === 'due') this.#question = 'sent';
     return { offset, data };
   }
-  /** Notes that the follower has all bytes before `offset`. */
+  /** Records that the follower has all bytes before `offset`. */
   acknowledged(offset: number): void {
     const asked = this.#question === 'sent';
     if (!asked && offset <= this.#acknowledged) return;
@@ -54,13 +54,13 @@ export class SnapshotSending {
   tick(): void {
     this.#idleTicks++;
   }
-  /** Notes that the connection broke, so that chunks on their way are lost. */
+  /** The connection broke, so the chunks in flight are lost. */
   lost(): void {
     this.#idleTicks = Infinity;
   }
   /**
-   * Notes that the follower is reachable. Returns true if there was no progress for `patience` ticks. Then the next
-   * chunk asks for its position.
+   * Call this when the follower is known to be reachable. Returns true if there was no progress for `timeoutTicks`. The
+   * next chunk then queries the follower's position.
    */
   ask(patience: number): boolean {
     if (this.#idleTicks < patience) return false;

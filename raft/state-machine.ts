@@ -17,11 +17,12 @@ export interface StateMachine<Result> {
   accepts?(data: Uint8Array): boolean;
   /**
    * Captures the whole state up to the last applied entry, in the format that `restore` reads. The call must be cheap,
-   * and so must each piece. Raft reads the pieces once, over many turns, while it applies further entries.
+   * and so must producing each chunk. Raft reads the chunks once, over many turns of the event loop, while it applies
+   * further entries.
    */
   snapshot(): Iterable<Uint8Array>;
   /**
-   * Replaces the whole state. The pieces may be cut elsewhere than those of `snapshot`. Raft makes no other call but
+   * Replaces the whole state. The chunk boundaries may differ from those of `snapshot`. Raft makes no other call but
    * `accepts` until this resolves.
    */
   restore(index: number, snapshot: Pieces): Promise<void>;

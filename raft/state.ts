@@ -1,3 +1,7 @@
+/**
+ * The configuration and the mutable state of a raft member's core (core.ts), with basic state transitions. Section
+ * numbers refer to the raft paper, and "thesis" to Ongaro's dissertation.
+ */
 import type { Random } from '../lib/random.js';
 import type { Inbound, Outbound } from './forward-state.js';
 import type { RaftLog } from './log.js';
@@ -14,7 +18,7 @@ export interface CoreConfig {
   /** Shortest election timeout of a follower. The longest is almost twice as long. */
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
-  /** Most ticks by which heartbeats are further apart while the group has nothing to do (rest.ts). Default: 0. */
+  /** The longest rest: by how many ticks an idle group's heartbeats may be further apart (rest.ts). Default: 0. */
   readonly restTicks?: number;
   /** Maximum bytes of entries in one append. */
   readonly appendBytesMax: number;
@@ -34,11 +38,13 @@ export interface CoreConfig {
    * limits their bytes.
    */
   readonly forwardedMax?: number;
-  /** Maximum bytes of these that may be unanswered. One proposal may exceed it. Default: `appendBytesMax`. */
+  /**
+   * Maximum bytes of forwarded proposals that may be unanswered. One proposal may exceed it. Default: `appendBytesMax`.
+   */
   readonly forwardBytesMax?: number;
   /** Entries kept in memory after a compaction, for followers that are slightly behind. */
   readonly trailingEntries: number;
-  /** Maximum bytes of these entries. Default: unlimited. */
+  /** Maximum bytes of the trailing entries. Default: unlimited. */
   readonly trailingBytes?: number;
   /** Whether the state machine can apply a command that `from` forwards to this leader. Default: it always can. */
   readonly accepts?: (data: Uint8Array, from: string) => boolean;
@@ -78,12 +84,14 @@ export interface CoreState {
   electionElapsed: number;
   electionTimeout: number;
   heartbeatElapsed: number;
-  /** Ticks that are left of the rest that the leader has announced (rest.ts). */
+  /**
+   * Remaining ticks of the rest, the extra heartbeat pause that the leader of an idle group has announced (rest.ts).
+   */
   rest: number;
   /** The ticks of rest that have passed since the last message of the leader that announced it. */
   rested: { readonly leader: string; ticks: number } | undefined;
   /**
-   * Delays of ticks (delay.ts), in ticks: this member's own, and the longest in the group, as reported by the leader.
+   * Scheduling delays (delay.ts), in ticks: this member's own, and the longest in the group, as reported by the leader.
    */
   delay: { readonly own: number; readonly told: number };
   /** Ticks since the last message from any leader, or since the start. */
@@ -113,7 +121,7 @@ export function mayLead({ log, config }: CoreState): boolean {
   return votersOf(log.membership).has(config.id) || votersOf(log.membershipAt(log.committed)).has(config.id);
 }
 
-/** Ticks of silence after which a member counts as gone. It is longer while members are delayed (delay.ts). */
+/** Ticks of silence after which a member counts as failed. It is longer while members are overloaded (delay.ts). */
 export function patience({ config, delay }: CoreState): number {
   return config.electionTicks + Math.max(delay.own, delay.told);
 }

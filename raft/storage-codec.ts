@@ -1,13 +1,13 @@
 /**
- * The format of the stored log, before encryption. Every value starts with the CRC-32 of the rest, so that damage is
- * noticed. Old data must remain readable, so any change here needs a new FORMAT.
+ * The format of the stored raft log, before encryption. Every value starts with the CRC-32 of the rest, so that damage
+ * is noticed. Old data must remain readable, so any change here needs a new FORMAT.
  */
 import { crc32 } from 'node:zlib';
 import { bytesBetween, inTurns, piecesBetween, sizeOf, type Pieces } from '../lib/pieces.js';
 import type { Stored } from './core.js';
 import type { Entry, HardState, Snapshot } from './messages.js';
 
-/** The usual format: values are sealed, and one record contains several entries (a run). */
+/** The usual format: values are sealed (encrypted), and one record contains a run of consecutive entries. */
 export const FORMAT = '3';
 /**
  * The same, but the snapshot is stored in parts, and its record only names them. A log has this format only while its
@@ -47,7 +47,9 @@ const PART_PREFIX = 'part/';
 export const isPart = (key: string): boolean => key.startsWith(PART_PREFIX);
 export const partRange = { gte: PART_PREFIX, lt: `${PART_PREFIX}:` };
 
-/** The parts of a snapshot. Each snapshot has a new generation, so the last one stays whole until it is replaced. */
+/**
+ * The parts of a snapshot. Each snapshot has a new generation, so the previous one stays intact until it is replaced.
+ */
 export interface Parts {
   generation: number;
   count: number;
@@ -126,7 +128,7 @@ function headOf(index: number, bytes: Buffer, at: number): Pick<Entry, 'kind' | 
   return { kind, term: bytes.readUIntBE(at + 1, 6) };
 }
 
-/** Returns room for the checksum, the length of the JSON, and the JSON. */
+/** Returns a record with space for the checksum, followed by the length of the JSON, and the JSON. */
 function jsonRecord(value: object): Buffer {
   const json = Buffer.from(JSON.stringify(value));
   const bytes = Buffer.concat([Buffer.alloc(JSON_HEAD_BYTES), json]);

@@ -1,8 +1,11 @@
 /**
- * The raft log in a `level` database (LevelDB). The records `hard-state`, `snapshot` and `entry/<first index>` are
- * sealed by the cipher; `format` and `seals` are not. Each write is one atomic batch, synced to the disk before its
- * promise resolves. Only the parts of a large snapshot are written ahead of it. Writes run one at a time, including those of `reseal`. After a failed write, all further writes
- * fail until the log is opened again.
+ * Stores the raft log in a `level` database (LevelDB). The records `hard-state`, `snapshot` and `entry/<first index>`
+ * are sealed (encrypted) by the cipher; `format` and `seals` (how many records the current key has sealed) are not. One
+ * entry record holds a run of consecutive entries.
+ *
+ * Each write is one atomic batch, synced to the disk before its promise resolves. Only the parts of a large snapshot
+ * are written ahead of their batch. Writes run one at a time, including those of `reseal`. After a failed write, all
+ * further writes fail until the log is opened again.
  */
 import { Level } from 'level';
 import { must } from '../lib/assert.js';
@@ -47,7 +50,7 @@ type Operation = { type: 'put'; key: string; value: Uint8Array } | { type: 'del'
 const put = (key: string, value: Uint8Array): Operation => ({ type: 'put', key, value });
 const del = (index: number): Operation => ({ type: 'del', key: entryKey(index) });
 
-/** How far the stored count is ahead, as a share of the records that a key may seal. */
+/** How far the stored seal count is reserved ahead of the real one, as a share of the records that a key may seal. */
 const SEALS_AHEAD = 1 / 1024;
 /** Bytes of entries in one record. One large entry may exceed it. */
 const RUN_BYTES = 1024 * 1024;
@@ -82,21 +85,24 @@ export class LevelStorage implements RaftStorage {
   readonly #cipher: Cipher;
   readonly #sealsPerKey: number;
   readonly #partBytes: number;
-  /** Of the parts that were stored last. */
+  /** The generation of the snapshot parts that were stored last. */
   #generation = 0;
   /** Created by `load`, because LevelDB opens and changes a directory as soon as the object exists. */
   #opened: Level<string, Uint8Array> | undefined;
-  /** Index of the first entry of each stored run. `#last` is the index of the last entry. */
+  /** The index of the first entry of each stored run. */
   #runs: number[] = [];
   #last = 0;
-  /** Whether the disk has a format with sealed values. */
+  /** Whether the stored `format` is already one with sealed values. */
   #marked = false;
   /** How many records the current key has sealed. */
   #seals = { keyId: '', count: 0 };
-  /** The stored value of `#seals`. It is ahead, so that few writes must update it and a crash loses no count. */
+  /**
+   * The stored seal count. It runs ahead of the real one, so that few writes must update it and a crash never
+   * undercounts.
+   */
   #reserved = { keyId: '', count: 0 };
   #queue: Promise<unknown> = Promise.resolve();
-  /** The replacement of a key that has sealed enough records, while it runs. */
+  /** The running rotation of a key that has sealed its maximum number of records. */
   #renewing: Promise<void> | undefined;
   /** The error of a failed write. All later writes fail with it. */
   #failure: Error | undefined;
@@ -166,8 +172,8 @@ export class LevelStorage implements RaftStorage {
     });
   }
   /**
-   * Returns the operations that replace the stored snapshot. LevelDB copies a batch in one piece, so the parts of a large
-   * one are written before. After a crash in between, they stay unused until the next snapshot.
+   * Returns the operations that replace the stored snapshot. LevelDB copies a batch in one piece, so the parts of a
+   * large snapshot are written first. After a crash in between, they stay unused until the next snapshot.
    */
   async #prepare(snapshot: Snapshot): Promise<Operation[]> {
     const record = await encodeSnapshot(snapshot);
@@ -196,9 +202,9 @@ export class LevelStorage implements RaftStorage {
     return record;
   }
   /**
-   * Removes the use of old keys. It seals all records of old keys with the current one, in parts between other writes.
-   * Then LevelDB rewrites its files, so that none contains data of the old keys, and the cipher forgets these keys. If
-   * it is interrupted, the next call repeats it. Every record can be opened with a remaining key at any time.
+   * Retires the old keys. Reseals all their records with the current key, in batches between other writes. Then LevelDB
+   * rewrites its files, so that none contains data under the old keys, and the cipher forgets those keys. If this is
+   * interrupted, the next call repeats it. At any time, every record can be opened with a remaining key.
    */
   async reseal(): Promise<void> {
     const { others } = this.#cipher;
@@ -241,7 +247,7 @@ export class LevelStorage implements RaftStorage {
   async #read(): Promise<Stored | undefined> {
     const format = await this.#db.get('format');
     if (!format) {
-      // A first write that did not end may have left parts, and their count of seals.
+      // An interrupted first write may have left snapshot parts, and their seal count.
       for await (const key of this.#db.keys())
         if (!isPart(key) && key !== 'seals') throw new DamagedValue(`there is a key ${key} but no format`);
       return undefined;
@@ -263,7 +269,7 @@ export class LevelStorage implements RaftStorage {
       const first = indexOfKey(key);
       const run = plain ? [decodePlainEntry(first, value)] : decodeRun(first, opened(key, value));
       runs.push(first);
-      // Only the first run may start before the snapshot. `checkWhole` rejects any other that does.
+      // Only the first run may start before the snapshot. `checkLogConsistency` rejects any other that does.
       stored.entries.push(...(runs.length === 1 ? run.filter(({ index }) => index > snapshot.index) : run));
     }
     checkWhole(stored);
@@ -281,8 +287,8 @@ export class LevelStorage implements RaftStorage {
   }
 
   /**
-   * Seals as many records after `after` as fit into one write. Resolves with the key to continue from, or undefined at
-   * the end.
+   * Reseals as many records after `after` as fit into one write. Resolves with the key to continue from, or undefined
+   * at the end.
    */
   async #resealSome(after: string): Promise<string | undefined> {
     const operations: Operation[] = [];
@@ -312,7 +318,7 @@ export class LevelStorage implements RaftStorage {
     const { keyId } = this.#cipher;
     this.#seals = { keyId, count: this.#seals.keyId === keyId ? this.#seals.count + 1 : 1 };
   }
-  /** A large record should be the last: LevelDB copies the batch again if it grows after one. */
+  /** A large record should be last in `operations`: LevelDB copies the whole batch again if it grows afterwards. */
   async #write(operations: Operation[]): Promise<void> {
     const { keyId, count } = this.#seals;
     if (keyId !== this.#reserved.keyId || count > this.#reserved.count) {
@@ -342,7 +348,7 @@ export class LevelStorage implements RaftStorage {
     );
     return done;
   }
-  /** Runs in the background. If it fails, the next write fails with its error. */
+  /** Rotates the key in the background. If that fails, the next write fails with its error. */
   async #renew(): Promise<void> {
     try {
       await this.#cipher.renew();

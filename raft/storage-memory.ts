@@ -2,7 +2,7 @@ import type { Stored } from './core.js';
 import type { Snapshot } from './messages.js';
 import type { RaftStorage, StorageWrite } from './storage.js';
 
-/** For tests and the simulator. Like a disk, it outlives the member that uses it. */
+/** A raft log in memory, for tests and the simulator. Like a disk, it outlives the member that uses it. */
 export class MemoryStorage implements RaftStorage {
   readonly dir = 'memory';
   #stored: Stored | undefined;

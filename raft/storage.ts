@@ -14,7 +14,7 @@ export interface StorageWrite {
  * the previous one has ended. After a failed write, the stored state is unknown and the member must restart.
  */
 export interface RaftStorage {
-  /** Location of the log, for messages. */
+  /** Location of the log, for error messages. */
   readonly dir: string;
   /**
    * Opens the log and reads all of it. Returns undefined if nothing was ever written. Throws RAFT_STORAGE_CORRUPT,

@@ -13,7 +13,10 @@ const SPAN: Millis = 20_000;
  */
 const STARTING: Millis = 1_000;
 
-/** Measures how late one member's ticks are, beyond the usual. */
+/**
+ * Measures how late a raft member's timer ticks fire, beyond the tolerated delay. Members extend their timeouts by
+ * that.
+ */
 export class TickDelay {
   readonly #clock: Clock;
   readonly #recent: RecentMax;

@@ -7,21 +7,22 @@ export const TICK_MS: Millis = 50;
 export interface TickerOptions {
   readonly clock: Clock;
   readonly core: Pick<RaftCore, 'tick' | 'idleTicks' | 'isDelayed' | 'distrustLease'>;
-  /** Called for a tick that may have an effect. It must tick the core. */
+  /** Called for a tick that may have a visible effect. The callback must tick the core. */
   readonly onTick: () => void;
   /** Called after one or more ticks of any kind. */
   readonly onTime: (now: Millis) => void;
 }
 
 /**
- * Gives a core its ticks. Waking up costs far more than a tick, so those without an effect (rest.ts) get no timer, and
- * are made up for before the next input. Ticks that a pause of the process has cost are not made up for.
+ * Drives the ticks of a raft core. A timer wakeup costs far more than a tick, so the ticks of an idle group, which have
+ * no visible effect (rest.ts), get no timer. They are delivered in a batch before the next input. Ticks that were
+ * missed while the process was paused are dropped.
  */
 export class Ticker {
   readonly #options: TickerOptions;
   readonly #delay: TickDelay;
   #tickedAt: Millis;
-  /** The ticks between the last one and that of the timer. */
+  /** The number of ticks without a timer between the last tick and the one that the timer is set for. */
   #idle = 0;
   /** Undefined while no timer runs. */
   #cancel: Cancel | undefined;
@@ -40,7 +41,7 @@ export class Ticker {
     this.#cancel = undefined;
   }
 
-  /** Call it before each input to the core. */
+  /** Delivers the idle ticks that are due. Call this before each input to the core. */
   catchUp(): void {
     const { clock, core, onTime } = this.#options;
     const now = clock.monotonic();
@@ -48,13 +49,13 @@ export class Ticker {
     this.#idle -= due;
     this.#tickedAt += due * TICK_MS;
     for (let i = 0; i < due; i++) core.tick();
-    // The member did not notice a pause of its process or machine, and others may have elected a new leader.
+    // The process or machine was paused, and others may have elected a new leader meanwhile.
     if (now - this.#tickedAt > 2 * TICK_MS) core.distrustLease();
     if (due === 0) return;
     core.isDelayed(this.#delay.value / TICK_MS);
     onTime(now);
   }
-  /** Call it after each input to the core. */
+  /** Adjusts the timer to the core's idle ticks. Call this after each input to the core. */
   plan(): void {
     const idle = this.#options.core.idleTicks;
     if (this.#cancel && idle !== this.#idle) this.#arm(idle);

@@ -1,14 +1,14 @@
 /**
- * Hands the leadership to a chosen member (thesis, 3.10). The leader accepts no proposals until that member has the
- * whole log. Then it asks the member to stand for election at once. The others grant their votes although they hear a
- * leader.
+ * Raft's leadership transfer: hands the leadership to a chosen member (Ongaro's thesis, 3.10). The leader accepts no
+ * proposals until that member has the whole log. Then it asks the member to stand for election at once. The others
+ * grant their votes although they hear a leader.
  */
 import { must } from '../lib/assert.js';
 import { swarmError } from '../lib/errors.js';
 import { votersOf } from './membership.js';
 import { patience, send, type CoreState, type Leader } from './state.js';
 
-/** Throws RAFT_NO_SUCH_MEMBER if `to` has no vote. */
+/** Throws RAFT_NO_SUCH_MEMBER if `to` is not a voter. */
 export function beginTransfer(state: CoreState, leader: Leader, to: string): void {
   if (to === state.config.id) return;
   if (!votersOf(state.log.membership).has(to)) throw swarmError('RAFT_NO_SUCH_MEMBER', { id: to });
@@ -25,7 +25,7 @@ export function continueTransfer(state: CoreState, leader: Leader, from: string)
   const { match } = must(leader.progress.get(from), `what ${from} has`);
   if (match < state.log.lastIndex) return;
   leader.rounds.leaseFrom = undefined;
-  // `timeout-now` may arrive at any time, so there is no lease for the rest of this term.
+  // `timeout-now` may arrive at any time, so there is no read lease for the remainder of this term.
   leader.rounds.distrusted = Infinity;
   send(state, { kind: 'timeout-now', to: from, term: state.term });
 }

@@ -24,7 +24,7 @@ const CLOSE_GRACE_MS: Millis = 200;
 
 export interface GrpcRaftTransportOptions {
   readonly id: string;
-  /** This member's incarnation of the group. Members of other incarnations are refused. */
+  /** This member's incarnation of the group. Members of other incarnations are rejected. */
   readonly group: () => string;
   readonly dialer: Dialer;
   /** host:port where other members reach this one. */
@@ -38,7 +38,7 @@ export interface GrpcRaftTransportOptions {
   readonly random: Random;
   readonly log: Log;
   /**
-   * Called when a member refuses this one, for example with NODE_REMOVED or RAFT_OTHER_GROUP. It is called once, and
+   * Called when a member rejects this one, for example with NODE_REMOVED or RAFT_OTHER_GROUP. It is called once, and
    * again only for another reason or after a successful connection.
    */
   readonly onRefused?: (peer: string, error: SwarmError) => void;
@@ -114,8 +114,8 @@ export class GrpcRaftTransport implements RaftTransport {
   }
   /**
    * Closes all streams from `id`, and drops messages that were not handled yet. Needed for a member that returns with
-   * an empty log: its earlier votes and acknowledgements, which may still be on their way, must not count for its new
-   * log. The member may connect again.
+   * an empty log: its earlier votes and acknowledgements, which may still be in flight, must not count for its new log.
+   * The member may connect again.
    */
   hangUp(id: string): void {
     this.#inbound.hangUp(id);

@@ -8,9 +8,9 @@ interface Listener {
 }
 
 /**
- * Connects members in one process, for tests. Messages arrive in order and without delay, unless a member is cut off.
- * The others learn when a member stops listening, as when a process ends. They do not learn when one is cut off, as
- * with a broken cable.
+ * Connects raft members in one process, for tests. Messages arrive in order and without delay, unless a member is
+ * partitioned. The others are notified when a member stops listening, as when a process exits, but not when it is
+ * partitioned.
  */
 export class MemoryNetwork {
   readonly #listeners = new Map<string, Listener>();

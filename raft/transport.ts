@@ -7,8 +7,8 @@ export interface RaftTransport {
   send(messages: readonly Message[]): void;
   /**
    * Delivers messages for this member until cancelled. `lost` reports that the connection to a peer broke or was
-   * refused, which suggests that its process has ended. This may be wrong, late, repeated or missing. Raft uses it only
-   * to elect sooner, not for safety.
+   * refused, which suggests that its process has exited. Such a report may be wrong, late, repeated or missing. Raft
+   * uses it only to elect sooner, not for safety.
    */
   listen(receive: (message: Message) => void, lost: (peer: string) => void): Cancel;
   /**

@@ -7,8 +7,8 @@ export interface Waiter<Result> {
 }
 
 /**
- * Callers that wait until an entry is applied, by its index. All entries are of one term, since a new leader starts
- * with none.
+ * Callers that wait until a raft log entry is applied, by the entry's index. All entries are of one term, since a new
+ * leader starts with none.
  */
 export class Waiters<Result> {
   readonly #waiting = new Map<number, Waiter<Result>>();

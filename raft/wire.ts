@@ -1,6 +1,6 @@
 /**
- * Converts messages to and from proto/raft.proto. They contain neither sender nor receiver: the stream determines both,
- * so no message can forge them.
+ * Converts raft messages to and from proto/raft.proto. On the wire they contain neither sender nor receiver: the stream
+ * determines both, so no message can forge them.
  */
 import { isErrorCode } from '../lib/errors.js';
 import type { RaftEntryInput, RaftEntry } from '../proto/gen/swarm/v1/RaftEntry.js';
@@ -12,8 +12,8 @@ import { entryBytes, type Entry, type ForwardReply, type HeartbeatReply, type Me
 const OVERHEAD_BYTES = 64; // for each message; more than its numbers need
 
 /**
- * Estimates the size on the wire. It ignores the members in a snapshot and the text of refusals, and otherwise is never
- * too low.
+ * Estimates the size on the wire. It ignores the members in a snapshot and the text of rejections, and otherwise is
+ * never too low.
  */
 export function messageBytes(message: Message): number {
   switch (message.kind) {

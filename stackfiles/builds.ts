@@ -1,4 +1,4 @@
-/** The images that a deploy builds: what the files say about them, and the project once they have names. */
+/** Reads the `build` settings of a project's services, and gives the services the names of the built images. */
 import { withTag } from '../model/image/reference.js';
 import { secretsOfRoute } from '../model/route/secrets.js';
 import { objectName } from './convert/objects.js';
@@ -15,7 +15,7 @@ export interface ServiceBuild extends Omit<BuildConfig, 'secrets'> {
   /** The key of the service. */
   service: string;
   secrets: BuildSecret[];
-  /** The service's constraints. Only nodes that meet them need the image. */
+  /** The service's placement constraints. Only nodes that meet them need the image. */
   constraints: string[];
 }
 
@@ -25,7 +25,7 @@ export interface NamedBuild {
   name: string;
 }
 
-/** Reads and checks the key `build` of all services of the project. `tree`: the files that it was made from. */
+/** Reads and validates the key `build` of all services. `tree`: the merged YAML that the project was read from. */
 export function readBuilds(tree: StackNode, project: Project, context: ReadContext): ServiceBuild[] {
   return Object.entries(project.services).flatMap(([service, { build, platform, deploy }]) => {
     const node = entry(entry(entry(tree, 'services'), service), 'build');
@@ -50,7 +50,7 @@ export function readBuilds(tree: StackNode, project: Project, context: ReadConte
   });
 }
 
-/** Returns the reason if a build cannot use the secret. */
+/** Returns the secret that a build refers to, or an error message if a build cannot use it. */
 function secretOf({ source: key, target: id = key }: BuildGrant, project: Project): BuildSecret | string {
   const definition = Object.hasOwn(project.secrets, key) ? project.secrets[key] : undefined;
   if (!definition) return `there is no secret "${key}": define it under the top-level key "secrets"`;

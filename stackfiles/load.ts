@@ -1,3 +1,8 @@
+/**
+ * Loads a stack's Compose files into a `Project`: parses the YAML, interpolates variables, merges the files, and
+ * validates the result. Stored variables are values that the cluster keeps for the stack; the files see placeholders
+ * for them.
+ */
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { DEFAULT_ENV_FILE } from '../model/variables/names.js';
 import { describeUndecodable } from '../model/variables/values.js';
@@ -29,24 +34,27 @@ export interface LoadInput {
   files: readonly StackFile[];
   env: Environment;
   /**
-   * Returns the text of a file that the stack's files name. Relative paths are already joined to the folder of the file
-   * that names them.
+   * Returns the text of a file that the stack files refer to. Relative paths are already joined to the folder of the
+   * referring file.
    */
   readFile: (path: string) => string;
   /** Returns the content of a secret or config. Default: the text of `readFile` as UTF-8. */
   readData?: (path: string) => Uint8Array;
   /** Tells whether an optional file exists: `.env`, and env files with `required: false`. Default: none exists. */
   fileExists?: (path: string) => boolean;
-  /** The folder that relative paths start from. Default: that of the first file. */
+  /** The folder that relative paths start from. Default: the folder of the first file. */
   workingDir?: string;
   /**
    * Env files whose variables the stack's files may use, instead of `.env` in that folder. `env` takes precedence over
    * them.
    */
   envFiles?: readonly string[];
-  /** The variables that the cluster has for the stack. They take precedence over all others. */
+  /** The variables that the cluster stores for the stack. They take precedence over all others. */
   stored?: VariableList;
-  /** The values that the deploy sets. `stored` has them, but an imported env file may build others from them. */
+  /**
+   * The values that the deploy sets with `--set-env`. They are in `stored` too, but an imported env file may compute
+   * other variables from them.
+   */
   settings?: Environment;
   /** Active profiles, instead of those in $COMPOSE_PROFILES. */
   profiles?: readonly string[];
@@ -57,15 +65,18 @@ export interface LoadInput {
    * environment or the files.
    */
   name?: string;
-  /** The name of a stack to which neither `name` nor the environment nor the files give one. */
+  /** The stack's name if neither `name` nor the environment nor the files provide one. */
   defaultName?: string;
   /** Also requires what a deploy needs and `stack config` does not: images, and the content of secrets and configs. */
   toDeploy?: boolean;
   /** The deploy builds the services that have `build`, so these need no `image`. */
   toBuild?: boolean;
-  /** The files are in no folder that a node could have, so a mount cannot name a path relative to them. */
+  /** The files were uploaded, and so have no folder that a node could share. Mounts with relative paths are refused. */
   isUploaded?: boolean;
-  /** The files are on a machine that is no node. A mount of a path that a deploy does not send gets a warning. */
+  /**
+   * The files are on a machine that is not a node. A mount of a local path that the deploy does not upload gets a
+   * warning.
+   */
   isRemote?: boolean;
 }
 
@@ -77,16 +88,16 @@ export interface LoadedStack {
   name?: string;
   /** Warnings for the user, each a line or a paragraph: variables without a value, keys without effect. */
   warnings: string[];
-  /** What this machine has in the place of stored variables. Only `loadWithStored` looks for it. */
+  /** This machine's values for variables that the cluster stores. Only `loadStackWithStoredVariables` sets this. */
   localValues?: LocalValue[];
 }
 
-/** All that was found. With problems, the project is incomplete. */
+/** The result of loading, with its problems. If there are any, the project is incomplete. */
 export interface ExaminedStack extends LoadedStack {
   problems: Problem[];
   /** The variables that the files could use. */
   env: Environment;
-  /** Variables without a value, each with its first use. They are not among the warnings. */
+  /** Variables without a value, each with the position of its first use. They are not among the warnings. */
   unset: ReadonlyMap<string, Position>;
   warningPlaces: ReadContext['warningPlaces'];
 }
@@ -96,7 +107,10 @@ const defaultVersion = '3.13';
 /** Reads the files of a stack. Throws a StackFileError that lists all their problems. */
 export const loadStack = (input: LoadInput): LoadedStack => accepted(examineStack(input));
 
-/** The same with the stack's stored variables. The name of the stack may be in its files, so they are read twice. */
+/**
+ * Like `loadStack`, but with the stack's stored variables. These are fetched by the stack's name, which may be in the
+ * files. So the files are read twice.
+ */
 export async function loadWithStored(
   input: LoadInput,
   storedOf: (stack: string, input: LoadInput) => Promise<VariableList>,
@@ -122,7 +136,7 @@ function accepted({ project, builds, name, problems, unset, warnings: others }: 
   return { project, builds, ...(name !== undefined && { name }), warnings };
 }
 
-/** Reads the files of a stack as far as their problems allow. */
+/** Reads as much of a stack's files as possible, and returns their problems instead of throwing them. */
 export function examineStack(input: LoadInput): ExaminedStack {
   const { files, readFile, fileExists = () => false } = input;
   const problems = new Problems();
@@ -188,7 +202,7 @@ export function examineStack(input: LoadInput): ExaminedStack {
       projectPaths: context.projectPaths,
       homePaths: context.homePaths,
       files: reader.files,
-      // Computed on demand, because only problems need places.
+      // Computed lazily, because positions are only needed to report problems.
       get places() {
         return (places ??= written && whole ? new Map([...placesOf(written), ...placesOf(whole)]) : new Map());
       },
@@ -206,7 +220,8 @@ export function examineStack(input: LoadInput): ExaminedStack {
   const project = isCheckable ? withNetworkOwners(withVolumesFrom(read, context)) : read;
   const stack = variable(origin.env, 'COMPOSE_PROJECT_NAME') || undefined;
   if (isCheckable) {
-    // Files that are only printed may be deployed under any name, so a folder with a long one is no problem.
+    // Files that are only printed may later be deployed under any name. So the default name, from the folder, is not
+    // checked for its length.
     const checked = input.toDeploy || stack !== input.defaultName ? stack : undefined;
     const purpose = { toDeploy: input.toDeploy === true, toBuild: input.toBuild === true };
     checkProject(project, { ...context, ...purpose, stack: checked });
@@ -236,7 +251,10 @@ function once(read: (path: string) => Uint8Array): (path: string) => Uint8Array 
   };
 }
 
-/** Returns the variables that the files may use: the stored ones, those of the environment, then of env files, then the stack's name. */
+/**
+ * Returns the variables that the files may use. In order of precedence: stored variables, the environment, env files,
+ * and the stack's name.
+ */
 function variablesOf(input: LoadInput, folder: string, named: string | undefined, context: ReadContext): Variables {
   const byDefault = join(folder, '.env');
   const paths = input.envFiles ?? (input.fileExists?.(byDefault) ? [byDefault] : []);
@@ -250,7 +268,7 @@ function variablesOf(input: LoadInput, folder: string, named: string | undefined
         return context.problems.add('ENV_FILE', { file: name, line: 1, column: 1 }, cannotRead(name, error)) ?? [];
       }
     });
-  // Paths with ~ need the home folder of this machine.
+  // A stored HOME does not override this machine's, which paths with ~ need.
   const stored = [...context.stored.of(DEFAULT_ENV_FILE)].filter(([name]) => name !== 'HOME' || !input.env[name]);
   const env = { ...input.env, ...Object.fromEntries(stored) };
   const remarks = Object.entries(env).flatMap(([name, value]) => {
@@ -322,7 +340,7 @@ function keyWarnings(tree: MapNode | undefined, project: Project, { toDeploy, to
   if (ignored.length > 0) warnings.push(`Ignoring unsupported options: ${ignored.sort().join(', ')}`);
   if (ignoresBuild && toDeploy)
     warnings.push('To build the images and send them to the nodes, use "swarm stack deploy --build"');
-  // They ask for no action, so a deploy does not repeat them.
+  // Deprecated keys require no action, so a deploy does not repeat the warning each time.
   if (deprecated.length > 0 && !toDeploy) warnings.push(`Ignoring deprecated options:\n\n${deprecated.join('\n\n')}`);
   return warnings;
 }

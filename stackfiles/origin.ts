@@ -1,3 +1,4 @@
+/** The scope in which a stack file is read: its variables, and the folder that its relative paths start from. */
 import { placeholdersIn } from '../model/variables/placeholders.js';
 
 /** Values of variables, by name. */
@@ -6,20 +7,23 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 /** Variables that a file may refer to. */
 export interface Variables {
   env: Environment;
-  /** Warnings and errors about variables of env files, for when something refers to them. */
+  /**
+   * Warnings and errors about variables from env files, by name. They are only reported if a stack file uses the
+   * variable.
+   */
   remarks: ReadonlyMap<string, Remark>;
-  /** Collects the names that the files refer to. */
+  /** Collects the names of the variables that the files refer to. */
   used?: Set<string>;
 }
 export interface Remark {
   message: string;
-  /** The value of the variable cannot be read. */
+  /** The variable's value cannot be read, so using it is an error. */
   unreadable: boolean;
 }
 
 /**
- * The meaning of a file's text depends on where the file comes from. An included or extended file has its own folder,
- * and an included one has its own variables.
+ * The scope of one file. An included or extended file has its own folder, and an included file also has its own
+ * variables.
  */
 export interface Origin extends Variables {
   /** Absolute folder that relative paths start from. */
@@ -34,13 +38,11 @@ export function variable(env: Environment, name: string): string | undefined {
 /** Returns the value of a variable, or an error if it cannot be read. */
 export type Lookup = (name: string) => string | undefined | { error: string };
 
-/**
- * Returns a function that looks up variables for a value of a stack file, and adds remarks about them to `warnings`.
- */
+/** Returns a function that looks up variables for interpolation, and adds their diagnostics to `warnings`. */
 export function lookupIn({ env, remarks, used }: Variables, warnings: Set<string>): Lookup {
   return (name) => {
     const value = variable(env, name);
-    // A line of an env file may have built the value from stored ones.
+    // An env file may have computed the value from stored variables, whose placeholders then count as used too.
     for (const one of [name, ...placeholdersIn(value ?? '')]) used?.add(one);
     const remark = remarks.get(name);
     if (remark?.unreadable) return { error: remark.message };

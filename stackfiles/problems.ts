@@ -1,3 +1,4 @@
+/** Collects and formats the mistakes found in stack files, each with its file, line and column. */
 import { hasCode, messageOf, SwarmError } from '../lib/errors.js';
 import { visible } from './visible.js';
 
@@ -25,20 +26,20 @@ export type ProblemCode =
   | 'FILE' // another file that cannot be read
   | 'LIMIT'; // larger than lib/limits/files.ts allows
 
-/** One mistake, at one place. */
+/** One mistake in a stack file, with its position. */
 export interface Problem extends Position {
   code: ProblemCode;
   message: string;
 }
 
 export interface StackFile {
-  /** The name that the user gave it. Errors use it. */
+  /** The file's name as the user gave it, for error messages. */
   name: string;
   text: string;
 }
 
 /**
- * Lines up to this length are shown whole. Longer ones, such as JSON, are cut to LINE_AROUND characters before and
+ * Lines up to this length are shown in full. Longer lines, such as JSON, are cut to CONTEXT_CHARS characters before and
  * after the problem.
  */
 const LINE_WHOLE = 240;
@@ -62,7 +63,7 @@ export class StackFileError extends SwarmError {
     this.#files = files;
   }
 
-  /** Formats the problems, each with its line of the file and a mark under the position. */
+  /** Formats the problems, each with its source line and a caret under the position. */
   format(): string {
     return tell(this.problems, (problem) => formatProblem(problem) + this.#frame(problem)).join('\n\n');
   }
@@ -74,7 +75,7 @@ export class StackFileError extends SwarmError {
     const gutter = String(line);
     const from = whole.length > LINE_WHOLE ? Math.max(0, column - 1 - LINE_AROUND) : 0;
     const text = whole.length > LINE_WHOLE ? whole.slice(from, column - 1 + LINE_AROUND) : whole;
-    // Tabs are kept in the line below, so that the mark is in the right column on any terminal.
+    // Tabs are kept in the caret's line, so that the caret is in the right column on any terminal.
     const indent = visible(text.slice(0, column - 1 - from)).replace(/[^\t]/g, ' ');
     return `\n  ${gutter} | ${visible(text)}\n  ${' '.repeat(gutter.length)} | ${indent}^`;
   }
@@ -109,7 +110,7 @@ export function formatProblem({ file, line, column, message }: Problem): string 
   return `${file}:${line}:${column}: ${message}`;
 }
 
-/** Returns the message for a file that cannot be read. The function that reads files may have provided one already. */
+/** Returns the message for a file that cannot be read. A FILE_UNREADABLE error already has a complete message. */
 export function cannotRead(path: string, error: unknown): string {
   return hasCode(error, 'FILE_UNREADABLE') ? messageOf(error) : `cannot read ${path}: ${messageOf(error)}`;
 }
@@ -118,7 +119,7 @@ export function cannotRead(path: string, error: unknown): string {
 export class Problems {
   readonly #found = new Map<string, Problem>();
 
-  /** Adds a problem. An anchored value is read at every alias, so duplicates are ignored. */
+  /** Adds a problem. Duplicates are ignored, since a value with a YAML anchor is read again at every alias. */
   add(code: ProblemCode, { file, line, column }: Position, message: string): undefined {
     const problem: Problem = { code, file, line, column, message: visible(message) };
     const key = formatProblem(problem);

@@ -23,7 +23,7 @@ export interface Project {
   volumes: Record<string, VolumeConfig>;
   secrets: Record<string, ObjectConfig>;
   configs: Record<string, ObjectConfig>;
-  /** The top-level `x-backup`, if it is the stack's policy. */
+  /** The top-level `x-backup`, if it is the stack's backup policy and not a YAML template. */
   backup?: StackBackupConfig;
   /** Other top-level keys that start with "x-". */
   extensions: Extensions;
@@ -31,29 +31,32 @@ export interface Project {
 }
 
 /**
- * The sources of a project. The conversion reads the content of secrets and configs from them, and reports positions of
- * problems.
+ * Where a project came from. The conversion uses this to read the content of secrets and configs, and to report the
+ * positions of problems.
  */
 export interface ProjectSource {
   /** The project's folder, from which relative paths start. */
   folder: string;
-  /** The sources of the bind mounts that name a path of the project. A deploy may send what is there. */
+  /** The sources of the bind mounts that refer to a path of the project. A deploy may upload their files. */
   projectPaths: ReadonlySet<string>;
-  /** The sources of the bind mounts that begin with `~` in the short form. Compose creates them. */
+  /**
+   * The sources of the short-form bind mounts that begin with `~`. Compose creates these folders if they are missing.
+   */
   homePaths: ReadonlySet<string>;
-  /** Every file that was read, including included and extended ones. */
+  /** Every file that was read, including those from `include` and `extends`. */
   files: readonly StackFile[];
-  /** The last position where each path, such as "secrets.key.file", was written. */
+  /** The last position where each YAML path, such as "secrets.key.file", was written. */
   places: ReadonlyMap<string, Position>;
   /** Values of the variables that secrets and configs are made from, by the path of the key that names the variable. */
   variables: ReadonlyMap<string, string | undefined>;
   /** The names of all variables that the files refer to. */
   usedVariables: ReadonlySet<string>;
+  /** The variables that the cluster stores for the stack. */
   stored: StoredVariables;
   uses: VariableUses;
   /** Seccomp profiles, by absolute path. */
   profiles: ReadonlyMap<string, string>;
-  /** Whether variables are not replaced. Then a `$` in a text may start a variable. */
+  /** Whether interpolation was skipped. Then a `$` in a string may start a variable. */
   isTemplate: boolean;
   readData(path: string): Uint8Array;
 }

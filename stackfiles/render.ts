@@ -29,7 +29,8 @@ export function renderConfig(
   // Quotes "yes" and "0123", so that YAML 1.1 readers get the same values. Aliases would make the output harder to
   // read.
   const document = new Document(content, { compat: 'yaml-1.1', version: '1.2', aliasDuplicateObjects: false });
-  // Without an anchor, a template would be read back as the stack's policy.
+  // If `x-backup` is only a YAML template, it needs an anchor. Otherwise it would be read back as the stack's backup
+  // policy.
   const template = backup ? undefined : document.get('x-backup');
   if (isMap(template) && template.has('to')) template.anchor = 'backup';
   eachScalar(document.contents, (node, isKey) => {
@@ -62,7 +63,7 @@ function needsQuotes(text: string): boolean {
 
 /**
  * Keeps the short form of dependencies if possible. Leaves out profiles, so that the output deploys without
- * `--profile`. In a template, a service keeps its profiles if their names contain variables.
+ * `--profile`. If interpolation was skipped, a service keeps profiles whose names contain variables.
  */
 function renderService({ profiles = [], ...service }: ServiceConfig): unknown {
   const { depends_on } = service;
@@ -102,7 +103,7 @@ function written(value: unknown, path: string): unknown {
   }
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
   const pairs = Object.entries(value);
-  // An optimization: most mappings contain only texts, and some have thousands.
+  // An optimization: most mappings contain only strings, and some have thousands.
   if (pairs.every(([, inner]) => typeof inner === 'string')) return value;
   return Object.fromEntries(pairs.map(([key, inner]) => [key, written(inner, path === '' ? key : `${path}.${key}`)]));
 }

@@ -1,5 +1,6 @@
 /**
- * What the files of a stack request from the cluster. `convert`, `plan` and the stack commands share this interface.
+ * The desired state of a stack, as its files describe it. `convertProject` produces it, and the planner compares it
+ * with the cluster.
  */
 import type { RolloutField } from '../model/disruption/default-order.js';
 import type { DriverInput } from '../proto/gen/swarm/v1/Driver.js';
@@ -21,13 +22,18 @@ export interface StackSpecs {
   configs: StackObject[];
   /** Names of the volumes whose backup method comes from their service's image, and not from the files. */
   inferredBackups?: string[];
-  /** By the names of services: their settings for which the files give an `order`. */
+  /** By service name: which of `update_config` and `rollback_config` have an explicit `order` in the files. */
   chosenOrders?: Record<string, RolloutField[]>;
-  /** The stack's plain variables, for rules that read texts with placeholders. */
+  /**
+   * The values of the stack's plain (not secret) stored variables, for rules that inspect strings with placeholders.
+   */
   plainValues?: ReadonlyMap<string, string>;
-  /** Where a variable or an env file was missing. */
+  /** The settings for which a variable or an env file was missing. */
   gaps?: VariableGap[];
-  /** The names of the migrations for which the files do not say whether they restart after a failure. */
+  /**
+   * The names of the migrations (services that run once) for which the files do not say whether they restart after a
+   * failure.
+   */
   retriedMigrations?: string[];
 }
 
@@ -53,7 +59,7 @@ export interface StackObject {
   /** The object does not belong to the stack and must exist already. Only `kind`, `key` and `name` have a meaning. */
   external: boolean;
   data: Buffer;
-  /** Include the label that marks everything that belongs to the stack. */
+  /** These include the label that marks everything that belongs to the stack. */
   labels: Record<string, string>;
   /** With "golang", `data` is a template. */
   templating: DriverInput | null;

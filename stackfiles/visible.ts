@@ -1,5 +1,5 @@
 /**
- * Invisible characters, which messages show by their code, as in a quoted text of YAML. Characters that join letters
+ * Invisible characters, which messages show as escape codes, as in a quoted YAML string. Characters that join letters
  * and emoji are not included.
  */
 const hidden =

@@ -1,25 +1,29 @@
-/** How restic in its container reaches a target: files, options, mounts and the network. Pure. */
+/**
+ * Computes what restic needs in its container to reach a backup target (S3, SFTP or a folder): credential files,
+ * options, mounts and the network. Pure.
+ */
 import type { MountSettings } from 'dockerode';
 import { checkedAddress, type TargetAddress } from '../../model/volume/repository.js';
 import { limits } from '../../lib/limits.js';
 import type { BackupTargetSpec } from '../../proto/types.js';
 
 /**
- * Where restic's container has what is not for the owner of a volume. A task can replace a folder by a link while restic
- * reads it, and restic then follows that. So all of it is below a name that no link can guess, and that backups exclude.
+ * The paths in restic's container that the owner of a volume must not be able to read. A task can replace a folder with
+ * a symlink while restic reads it, and restic then follows the link. So all these paths are below a random name that no
+ * link can guess, and that backups exclude.
  */
 export interface ContainerLayout {
   root: string;
   /** A tmpfs with the credentials. */
   secrets: string;
-  /** A target that is a folder. */
+  /** The mount point of the target, if the target is a folder. */
   target: string;
   cache: string;
-  /** The options of `restic backup` that keep it out of `root`, by whatever way it gets there. */
+  /** The options of `restic backup` that exclude `root`, whichever path leads there. */
   exclusion: string[];
 }
 
-/** `name`: random, for one container, and never shown to users. */
+/** `name` must be random, used for only one container, and never shown to users. */
 export function layoutOf(name: string): ContainerLayout {
   const root = `/${name}`;
   const exclusion = ['--exclude', name];
@@ -28,20 +32,20 @@ export function layoutOf(name: string): ContainerLayout {
 
 export interface Access {
   address: TargetAddress;
-  /** The address as the container sees it. */
+  /** The target's address as the container sees it. */
   inside: string;
-  /** Content of `ContainerLayout.secrets`, by name. Nothing else contains credentials. */
+  /** The files in the `secrets` tmpfs, by name. No other field contains credentials. */
   files: Record<string, string>;
-  /** Starts restic with the arguments that follow. */
+  /** The command that starts restic. Its arguments are appended. */
   program: string[];
-  /** Options of every command of restic. */
+  /** Options that every restic command gets. */
   options: string[];
   env: string[];
   mounts: MountSettings[];
   needsNetwork: boolean;
 }
 
-/** Throws as `checkedAddress`. */
+/** Throws if the target's address is invalid. */
 export function accessTo(target: BackupTargetSpec, layout: ContainerLayout): Access {
   const address = checkedAddress(target);
   const { files = {}, options = [], ...rest } = KINDS[address.kind](target, layout, address.text);
@@ -64,7 +68,7 @@ const KINDS: Record<
 > = {
   folder: (_, { target }, path) => ({
     inside: target,
-    // Unlike the older form of a bind, this one never creates the folder.
+    // Unlike the older `Binds` syntax, `Mounts` never creates a missing source folder.
     mounts: [{ Type: 'bind', Source: path, Target: target }],
     needsNetwork: false,
   }),
@@ -80,7 +84,8 @@ const KINDS: Record<
       options: hasCertificate ? ['--cacert', `${secrets}/certificate`] : [],
       env: [
         `AWS_SHARED_CREDENTIALS_FILE=${secrets}/s3`,
-        // If the file is of no use, restic asks the cloud's metadata service. With this, it fails instead.
+        // If the credentials file is unusable, restic queries the cloud's metadata service. This variable makes it fail
+        // instead.
         'AWS_CONTAINER_CREDENTIALS_FULL_URI=none',
         ...(region.trim() === '' ? [] : [`AWS_DEFAULT_REGION=${region.trim()}`]),
       ],
@@ -99,8 +104,8 @@ const KINDS: Record<
 };
 
 /**
- * restic passes on what ssh prints, but mixed with the server's banner, and it may end before it has read the line with
- * the cause. So ssh writes its own messages to a file, which is printed after a failure.
+ * restic forwards ssh's output, but mixed with the server's banner, and restic may exit before it has read the line
+ * with the cause. So ssh writes its own messages to a file, which is printed after a failure.
  */
 const withSshLog = (log: string): string => `: >${log}; restic "$@" || { code=$?; cat ${log} >&2; exit $code; }`;
 
@@ -115,5 +120,5 @@ UpdateHostKeys no
 ServerAliveInterval ${limits.restic_stall_ms / 4000}
 ServerAliveCountMax 4`;
 
-/** `ssh` refuses a key with CRLF, or without the end of its last line. */
+/** `ssh` rejects a key with CRLF line endings, or without a final newline. */
 const asText = (text: string): string => `${text.replaceAll('\r\n', '\n').trim()}\n`;

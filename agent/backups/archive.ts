@@ -1,4 +1,7 @@
-/** A node's side of the WAL archive: the calls of model/volume/calls/archive.ts. */
+/**
+ * Handles the managers' calls to this node about the WAL archive: the continuous backup of PostgreSQL's write-ahead log
+ * in a restic repository. The calls are defined in model/volume/calls/archive.ts.
+ */
 import type { ArchiveCalls } from '../../model/volume/calls/archive.js';
 import type { Pooled, Repository } from '../../model/volume/calls/backup.js';
 import { repositoryFolder, type RepositoryName } from '../../model/volume/repository.js';
@@ -9,9 +12,10 @@ import { archiveParts, fingerprintSpool, ship } from './ship.js';
 import { answerOf } from './task-commands.js';
 import { pastLocks } from './unlock.js';
 
-/** Their ids must fit into a command line. */
+/** The maximum number of snapshots that one command removes. Their ids must fit into a command line. */
 const REMOVALS_MAX = 1000;
 
+/** Runs `use` with a restic client for the request's repository. */
 export type InRepository = <Result>(
   request: Pooled & { repository: Repository },
   signal: AbortSignal,
@@ -32,7 +36,10 @@ export function archiveCalls(deps: BackupDeps, inRepository: InRepository): Call
   };
 }
 
-/** The last call that writes, by its repository. A restore may ask for the log while it is being stored. */
+/**
+ * The last queued write of each repository. Writes are serialized, since a restore may request the WAL while it is
+ * being stored.
+ */
 const writing = new Map<string, Promise<unknown>>();
 
 function exclusively<Result>(repository: RepositoryName, work: () => Promise<Result>): Promise<Result> {
@@ -46,7 +53,7 @@ function exclusively<Result>(repository: RepositoryName, work: () => Promise<Res
 }
 
 async function forget(restic: Restic, snapshots: readonly string[]): Promise<object> {
-  // No log is stored meanwhile, so it moves little data.
+  // No WAL is archived while this command runs, so limit how much data it repacks.
   const args = ['forget', '--prune', '--max-repack-size', '256M', '--', ...snapshots.slice(0, REMOVALS_MAX)];
   await pastLocks(restic, { exclusive: true }, () => restic.run(args));
   return {};

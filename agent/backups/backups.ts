@@ -1,7 +1,9 @@
 /**
- * The entry to this folder. It loads the rest at the first call, since many nodes never get one.
+ * The entry point for backups on a node: provides the handlers for the managers' backup calls. Their code is imported
+ * at the first call, since many nodes never get such a call.
  *
- * Owns: the containers of restic and of loaders. Never: removes one that a call or a pool uses.
+ * Owns: restic's containers, and loader containers (temporary copies of a service's container that load a backup).
+ * Never: removes a container that a call or a container pool is using.
  */
 import { messageOf } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -58,7 +60,7 @@ export class Backups {
 
   async #remove(id: string): Promise<void> {
     const { engine, log } = this.#deps;
-    await Promise.allSettled([engine.stopContainer(id, limits.restic_stop_ms)]); // it may be removing itself
+    await Promise.allSettled([engine.stopContainer(id, limits.restic_stop_ms)]); // the container may be removing itself
     await engine
       .removeContainer(id)
       .catch((error: unknown) => log.warn({ id, reason: messageOf(error) }, 'cannot remove a container of a backup'));

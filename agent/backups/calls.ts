@@ -1,4 +1,7 @@
-/** The handlers of model/volume/calls/backup.ts and archive.ts. */
+/**
+ * Handles the managers' backup and WAL archive calls to this node, which model/volume/calls/backup.ts and archive.ts
+ * define. Calls that name the same `pool` share their restic containers.
+ */
 import { rfc3339 } from '../../lib/clock.js';
 import type { ArchiveCalls } from '../../model/volume/calls/archive.js';
 import type { BackupCalls, Pooled } from '../../model/volume/calls/backup.js';
@@ -18,7 +21,10 @@ import { checkRepository, confirmBackup } from './upkeep.js';
 
 type Handler<Request, Result> = (request: Request, context: CallContext) => Promise<Result>;
 
-/** Tells the caller that its pool must be closed on this node. */
+/**
+ * Wraps a handler so that its result has `pooled: true` if the request names a pool. That tells the caller to close the
+ * pool on this node.
+ */
 const pooled =
   <Request extends Pooled, Result extends object>(handle: Handler<Request, Result>): Handler<Request, Result> =>
   async (request, context) => ({ ...(await handle(request, context)), ...(request.pool && { pooled: true }) });

@@ -1,5 +1,5 @@
 /**
- * The container in which restic runs.
+ * The container in which restic runs, with access to one backup target.
  *
  * Never: puts credentials anywhere but into a tmpfs of the container; runs a script on a user's files (see sandbox.ts).
  */
@@ -17,14 +17,14 @@ import { isRecentEnough } from './output.js';
 import type { Snapshot } from './snapshots.js';
 import { ToolContainer, type ToolSettings } from './tool-container.js';
 
-/** The volume with restic's cache. It spares downloads, is encrypted, and can be removed at any time. */
+/** The volume with restic's cache. The cache saves downloads, is encrypted, and can be removed at any time. */
 export const CACHE_VOLUME = 'swarm-restic-cache';
 
 export interface ContainerOptions {
   target: BackupTargetSpec;
   signal: AbortSignal;
   mounts?: MountSettings[];
-  /** restic writes it into its locks. Default: the container's name. */
+  /** The host name that restic writes into its locks. Default: the container's name. */
   hostname?: string;
   /** Runs before the container starts. */
   onCreated?: () => Promise<void>;
@@ -34,7 +34,10 @@ export class ResticContainer extends ToolContainer {
   readonly target: BackupTargetSpec;
   readonly layout: ContainerLayout;
   readonly access: Access;
-  /** The snapshots that were last listed in its pool, by the address of their repository. */
+  /**
+   * The latest snapshot listing of each repository, by the repository's address. The containers of a pool share this
+   * map.
+   */
   listings = new Map<string, Snapshot[]>();
 
   private constructor(deps: BackupDeps, { target, signal }: ContainerOptions) {
@@ -87,7 +90,8 @@ export class ResticContainer extends ToolContainer {
 
   #settings({ mounts = [], hostname = this.name }: ContainerOptions, remapsUsers: boolean): ToolSettings {
     const { access, layout } = this;
-    // In the host's network, restic reaches all that the node does. An engine that remaps users does not allow that.
+    // In the host's network, restic can reach everything that the node can. An engine that remaps users does not allow
+    // host networking.
     const network = remapsUsers ? 'bridge' : 'host';
     return {
       Hostname: hostname,

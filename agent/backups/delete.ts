@@ -1,4 +1,7 @@
-/** Deletes the backups in a repository. restic cannot remove the repository itself, so that stays without data. */
+/**
+ * Deletes the backups in a restic repository. restic cannot remove the repository itself, so an empty repository
+ * remains. The host name of a snapshot is used to store its status.
+ */
 import { Readable } from 'node:stream';
 import { must } from '../../lib/assert.js';
 import { archiveOf } from '../../model/volume/archive.js';
@@ -8,11 +11,16 @@ import { Restic, unlessMissing } from './restic.js';
 import { ARCHIVE, CONFIRMED, SUSPECT, tagOf, tagOptions, UNCONFIRMED, type Snapshot } from './snapshots.js';
 import { pastLocks } from './unlock.js';
 
-/** The host name of a marker. It names the stack until the data is pruned, so that the next attempt finds its work. */
+/**
+ * The host name of a deletion marker: a snapshot that names the stack until the data is pruned, so that a retry can
+ * find an unfinished deletion.
+ */
 const DELETING = 'deleting';
-/** Users may keep snapshots of their own in a repository. */
+/**
+ * The host names of the snapshots that the cluster creates. Users may keep their own snapshots in the same repository.
+ */
 const OWN_HOSTS = [CONFIRMED, UNCONFIRMED, SUSPECT, ARCHIVE];
-/** Their ids must fit into a command line. */
+/** The maximum number of snapshots that one command removes. Their ids must fit into a command line. */
 const REMOVALS_MAX = 1000;
 
 const isBackup = ({ hostname = '' }: Snapshot): boolean => OWN_HOSTS.includes(hostname);
@@ -29,12 +37,12 @@ export async function deleteBackups(
   { repository, stack }: RequestOf<'backup-delete'>,
 ): Promise<object> {
   const archive = new Restic(restic.container, repositoryFolder(archiveOf(repository)));
-  // Only what exists now is deleted, however long that takes.
+  // Only the snapshots that exist now are deleted, however long the deletion takes.
   const parts = await unlessMissing(archive.snapshots());
   const snapshots = await unlessMissing(restic.snapshots());
   const markers = snapshots?.filter(isMarker).map(({ id }) => id) ?? [];
   if (snapshots && markers.length === 0) markers.push(await storeMarker(restic, stack));
-  // Base backups go first: without its WAL, one would restore older data than the user expects.
+  // Delete base backups before the WAL: without its WAL, a base backup would restore older data than the user expects.
   if (snapshots) await forgetAndPrune(restic, snapshots);
   if (parts) await forgetAndPrune(archive, parts);
   if (snapshots) await runExclusively(restic, ['forget', '--prune', '--', ...markers]);

@@ -1,4 +1,7 @@
-/** What backups need from the rest of the agent. */
+/**
+ * What backups need from the rest of the agent. A "loader" is a temporary copy of a service's container that loads a
+ * backup into a volume.
+ */
 import type { EngineClient } from '../../engine/client.js';
 import { ownKindOf, type AnyContainer } from '../../engine/own-containers.js';
 import type { Clock } from '../../lib/clock.js';
@@ -12,29 +15,32 @@ import type { ImagePuller } from '../task/images.js';
 import type { Staging } from '../volumes/staging.js';
 import type { VolumeWork } from '../volumes/work.js';
 
-/** Label of the containers that run restic or load a dump: the node's id. They have none of a task's labels. */
+/**
+ * Label of the containers that run restic or load a dump. Its value is the node's id. These containers have none of a
+ * task's labels.
+ */
 export const BACKUP_LABEL = 'com.docker.swarm.backup';
 
-/** What this node runs its tasks with. */
+/** The components with which this node runs its tasks. */
 export interface TaskHost {
   nodeId: string;
   engine: Engine;
-  /** Default: the engine. */
+  /** Pulls images. Default: `engine`. */
   puller?: ImagePuller;
   /** Value of swarmd --allow. */
   allowed: readonly string[];
   taskFiles: TaskFiles;
-  /** Returns what removes the sealed values of a container from a text. */
+  /** Returns a function that removes the container's sealed (secret) variable values from a text. */
   findRedactor: (containerId: string) => TextRedactor;
 }
 
 export interface BackupOptions extends TaskHost {
-  /** For the requests that `engine` lacks. */
+  /** For the Docker API requests that `engine` has no method for. */
   client: EngineClient;
   work: VolumeWork;
   staging: Staging;
   projectMounts?: TaskProjectMounts;
-  /** Whether the container is one of this node's tasks. */
+  /** Whether the container belongs to one of this node's tasks. */
   isTasks: (containerId: string) => boolean;
   clock: Clock;
   random: Random;
@@ -42,9 +48,9 @@ export interface BackupOptions extends TaskHost {
 }
 
 export interface BackupDeps extends BackupOptions {
-  /** Names of the containers that calls and pools use. */
+  /** Names of the containers that calls and container pools are using. */
   used: Set<string>;
-  /** By the ids of the loaders. `findRedactor` knows them too. */
+  /** The redactors of the running loaders, by container id. `findRedactor` also looks here. */
   loaderRedactors: Map<string, TextRedactor>;
 }
 

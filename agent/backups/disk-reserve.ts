@@ -1,4 +1,4 @@
-/** Keeps the test of a restore from filling the disk on which the service runs. */
+/** Keeps a restore test from filling the disk on which the service runs. */
 import type { Clock } from '../../lib/clock.js';
 import type { DiskSpace } from '../../lib/disk.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
@@ -7,9 +7,9 @@ import { limits } from '../../lib/limits.js';
 
 export interface Filling {
   clock: Clock;
-  /** Of the disk with the staging volume. */
+  /** Returns the size and the free space of the disk that the backup is restored to. */
   space: () => DiskSpace;
-  /** Of the backup. The restore may need more, as for the indexes that a dump leaves out. */
+  /** The size of the backup. The restore may need more, e.g. for the indexes that a dump leaves out. */
   bytes: number;
   signal: AbortSignal;
 }

@@ -1,4 +1,7 @@
-/** Turns a dump into files: starts the service's container on a staging volume, feeds `load`, and stops it. */
+/**
+ * Restores a database dump. Starts a loader (an isolated copy of the service's container) on a staging volume, pipes
+ * the dump into the user's `load` command, and stops the container.
+ */
 import type { ContainerInspectInfo } from 'dockerode';
 import { sleep } from '../../lib/clock.js';
 import { cut } from '../../lib/cut.js';
@@ -18,21 +21,28 @@ import { exitFailure } from './task-commands.js';
 
 const LOG_LINES = 5;
 
-/** Throws BACKUP_NOT_LOADED, BACKUP_COMMAND_FAILED, the errors of the dump, and those with which a task is refused. */
+/**
+ * Throws BACKUP_NOT_LOADED, BACKUP_COMMAND_FAILED, errors from reading the dump, and the errors that would reject a
+ * task.
+ */
 export const loadDump: Restorer = (restoring) =>
   withLoader(restoring, { isIdle: false }, async ({ containerId, engine, task, volumes, ready, load: command }) => {
     const deps = { ...restoring.deps, engine };
     const { signal } = restoring.context;
     await untilReady(deps, containerId, ready, signal);
     const load = { containerId, command, name: 'load', input: contentOf(restoring), failure: exitFailure('load') };
-    // Its input must not end while it runs: it would commit a part of the dump, for nothing.
+    // To interrupt `load`, remove the container. If its input just ended, `load` would needlessly commit a part of the
+    // dump.
     await executeToEnd(deps, { ...load, interrupt: () => deps.engine.removeContainer(containerId) }, signal);
     await stop(deps, containerId, task, signal);
     await checkLoaded(volumes, signal);
     return {};
   });
 
-/** Runs a health check itself, since the engine may run it only twice a minute. */
+/**
+ * Waits until the `ready` command, or else the health check, has succeeded several times in a row. Runs the health
+ * check directly, since the engine may run it only twice a minute.
+ */
 async function untilReady(deps: BackupDeps, containerId: string, ready: string[], callers: AbortSignal): Promise<void> {
   const { client, clock } = deps;
   const inspected = await client.find<ContainerInspectInfo>(`/containers/${containerId}/json`);
@@ -62,7 +72,10 @@ async function untilReady(deps: BackupDeps, containerId: string, ready: string[]
   });
 }
 
-/** A database may have the data only in memory until it ends by itself. */
+/**
+ * Stops the loader, and throws if it had to be killed: a database may hold the data only in memory until it shuts down
+ * cleanly.
+ */
 async function stop(deps: BackupDeps, containerId: string, task: Task, signal: AbortSignal): Promise<void> {
   const grace = Math.max(graceOf([task.spec]), limits.loader_stop_ms);
   await checkRuns(deps, containerId, signal);

@@ -1,4 +1,7 @@
-/** Turns the container of a task into one that loads a backup, and cannot touch the service that runs. Pure. */
+/**
+ * Derives the configuration of a loader from a task. A loader is a temporary copy of the task's container that loads a
+ * backup into a staging volume, and cannot affect the running service. Pure.
+ */
 import { posix } from 'node:path';
 import type { MountSettings } from 'dockerode';
 import { isDockersSocket } from '../../engine/docker-socket.js';
@@ -13,14 +16,14 @@ import { BACKUP_LABEL } from './deps.js';
 
 /**
  * Returns the task without its networks and ports, and without the mounts through which it could change the host.
- * `volume`: the one that gets the backup.
+ * `volume` is the volume that receives the backup.
  */
 export function isolatedTask(model: Task, id: string, volume = ''): Task {
   const task = makeTask({ ...model, id, networks: [], ports: [] });
   const { mounts, privileges, ...rest } = withCopiesOnly(task.spec.container_spec, volume);
   const isKept = ({ type, read_only: isReadOnly, source }: Mount): boolean =>
     type !== 'bind' || (isReadOnly && !isDockersSocket(source));
-  // The task has come as JSON, which has no type for bytes.
+  // The task has arrived as JSON, which has no type for bytes.
   const seccomp = privileges?.seccomp
     ? { ...privileges.seccomp, profile: Buffer.from(privileges.seccomp.profile) }
     : null;
@@ -33,14 +36,14 @@ export function isolatedTask(model: Task, id: string, volume = ''): Task {
 }
 
 export interface LoaderNames {
-  /** Of the container. */
+  /** The name of the container. */
   name: string;
   nodeId: string;
   volume: string;
   staging: string;
 }
 
-/** `config`: that of an isolated task. Throws BACKUP_NOT_LOADED if it does not mount the volume. */
+/** `config` must be the configuration of an isolated task. Throws BACKUP_NOT_LOADED if it does not mount the volume. */
 export function loaderConfig(config: ContainerConfig, { name, nodeId, volume, staging }: LoaderNames): ContainerConfig {
   const mounts = config.HostConfig?.Mounts ?? [];
   if (!mounts.some(({ Type, Source }) => Type === 'volume' && Source === volume))
@@ -49,7 +52,7 @@ export function loaderConfig(config: ContainerConfig, { name, nodeId, volume, st
     });
   const replaced = (mount: MountSettings): MountSettings => {
     if (mount.Type !== 'volume') return mount;
-    // Each other volume becomes an empty one, which is removed with the container.
+    // Every other volume is replaced by an empty anonymous volume, which is removed with the container.
     if (mount.Source !== volume) return { Type: 'volume', Source: '', Target: mount.Target };
     const { NoCopy, Subpath } = mount.VolumeOptions ?? {};
     return {
@@ -62,21 +65,22 @@ export function loaderConfig(config: ContainerConfig, { name, nodeId, volume, st
   return {
     ...config,
     name,
-    // Without the service's labels, no proxy sends requests to it, and the agent takes it for no task.
+    // Without the service's labels, no proxy sends requests to the loader, and the agent does not mistake it for a
+    // task.
     Labels: { ...sealingLabelsOf(config.Labels ?? {}), [BACKUP_LABEL]: nodeId },
     HostConfig: {
       ...config.HostConfig,
       NetworkMode: 'none',
       Mounts: mounts.map(replaced),
-      // If the node's memory runs out, the kernel ends this container, and not the service.
+      // If the node's memory runs out, the kernel kills this container rather than the service.
       OomScoreAdj: 1000,
-      // An error quotes the end of its log.
+      // Error messages quote the end of the container's log.
       LogConfig: { Type: 'json-file', Config: { 'max-size': '1m' } },
     },
   };
 }
 
-/** Returns a container that only waits for commands. */
+/** Returns the configuration of a container that only waits for exec commands. */
 export const idleConfig = (config: ContainerConfig): ContainerConfig => ({
   ...config,
   Entrypoint: IDLE_COMMAND,
@@ -85,7 +89,10 @@ export const idleConfig = (config: ContainerConfig): ContainerConfig => ({
   Healthcheck: { Test: ['NONE'] },
 });
 
-/** Returns where the staging volume has a path of the loader, relative to its top. Undefined: the path is elsewhere. */
+/**
+ * Translates a path in the loader to a path relative to the root of the staging volume. Returns undefined if the path
+ * is not in that volume.
+ */
 export function stagedPath(config: ContainerConfig, staging: string, path: string): string | undefined {
   const [innermost] = (config.HostConfig?.Mounts ?? [])
     .map((mount) => ({ mount, rest: posix.relative(mount.Target, path) }))

@@ -1,4 +1,8 @@
-/** Checks that a loader's data goes into the staging volume. Its anonymous volumes are removed with it. */
+/**
+ * Checks that a loader (a temporary copy of a service's container that loads a backup) writes its data to the staging
+ * volume. Data in its anonymous volumes would be lost, since they are removed with the container. An anonymous volume
+ * "shadows" the staging volume if it is mounted inside it.
+ */
 import { existsSync } from 'node:fs';
 import type { ContainerInspectInfo } from 'dockerode';
 import { parseTime, type Millis } from '../../lib/clock.js';
@@ -13,7 +17,7 @@ import { notLoaded } from './restorer.js';
 /** The volumes of a loader, as the engine has mounted them. Folders are paths on this host. */
 export interface LoaderVolumes extends Life {
   service: string;
-  /** The volume of the service that the staging volume stands for. */
+  /** The name of the service's volume that the staging volume will replace. */
   name: string;
   stagingFolder: string;
   anonymous: { target: string; folder: string; isShadow: boolean }[];
@@ -39,13 +43,16 @@ export async function loaderVolumes(
   };
 }
 
-/** Throws BACKUP_NOT_LOADED if an anonymous volume would hide what the staging volume has at this path of the loader. */
+/** Throws BACKUP_NOT_LOADED if an anonymous volume hides the staging volume at this path in the loader. */
 export function checkNotShadowed({ volumes }: { volumes: LoaderVolumes }, path: string): void {
   const shadow = volumes.anonymous.find(({ target, isShadow }) => isShadow && isWithin(path, target));
   if (shadow) throw notLoaded(shadowed(volumes, shadow.target));
 }
 
-/** For a loader that has ended. Throws BACKUP_NOT_LOADED. Checks nothing if only the engine can reach its volumes. */
+/**
+ * Checks that a loader that has exited wrote its data to the staging volume. Throws BACKUP_NOT_LOADED. Checks nothing
+ * if the daemon cannot access the engine's volume folders.
+ */
 export async function checkLoaded(volumes: LoaderVolumes, signal: AbortSignal): Promise<void> {
   const { service, name, stagingFolder, startedAt } = volumes;
   if (!existsSync(stagingFolder)) return;
@@ -63,7 +70,10 @@ export async function checkLoaded(volumes: LoaderVolumes, signal: AbortSignal): 
   throw notLoaded(`"load" has written no data to the volume ${name}. ${advice}`);
 }
 
-/** The image's own files do not count. Unlike `writtenIn`, it must never miss a file, so it goes by ctime. */
+/**
+ * Whether a non-empty file has changed since `since`, so that files copied from the image do not count. Unlike
+ * `writtenIn`, this check must never miss a file, so it uses ctime.
+ */
 async function hasNewData(folder: string, since: Millis, signal: AbortSignal): Promise<boolean> {
   for await (const { stats } of entriesOf(folder, signal))
     if (stats.isFile() && stats.size > 0 && stats.ctimeMs >= since) return true;

@@ -1,4 +1,7 @@
-/** The loader: a container like the service's, on a staging volume and without a network. */
+/**
+ * Runs a loader: a temporary copy of a service's container that loads a backup. It has no network, and mounts a staging
+ * volume in place of the service's volume.
+ */
 import { messageOf } from '../../lib/errors.js';
 import { newId } from '../../lib/id.js';
 import { unlessAborted } from '../../lib/within.js';
@@ -17,15 +20,18 @@ import { notLoaded, type Restoring } from './restorer.js';
 
 export interface RunningLoader extends Loader {
   containerId: string;
-  /** For calls about this container, which has the service's sealed values. */
+  /**
+   * Use this engine for calls about the loader. It redacts the service's sealed (secret) values from what the engine
+   * returns.
+   */
   engine: Engine;
   config: ContainerConfig;
   volumes: LoaderVolumes;
 }
 
 /**
- * Starts the loader, runs `use`, and removes it. `isIdle`: it only waits for commands, and does not run the service's
- * program. Throws BACKUP_NOT_LOADED, and the errors with which a task is refused.
+ * Starts the loader, runs `use`, and removes the loader. With `isIdle`, the container only waits for exec commands, and
+ * does not run the service's program. Throws BACKUP_NOT_LOADED, and the errors that would reject a task.
  */
 export async function withLoader<Result>(
   { deps, request, context }: Restoring,

@@ -1,8 +1,11 @@
-/** Decides which locks of a repository may be removed. A lock tells its run by the host name in it. Pure. */
+/**
+ * Decides which locks of a restic repository may be removed. A "run" is one restic container of the cluster. The host
+ * name in a lock identifies the run that holds it. Pure.
+ */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 
-/** As `restic cat lock` prints it. */
+/** A lock, as `restic cat lock` prints it. */
 export interface Lock {
   time: string;
   exclusive: boolean;
@@ -10,11 +13,14 @@ export interface Lock {
   username: string;
 }
 
-/** Returns the name of a run's container, which is also its host name. */
+/** Returns the name of a run's container, which is also the container's host name. */
 export const runName = (nodeId: string, runId: string): string => `swarm-restic-${nodeId}-${runId}`;
 const RUN_NAME = /^swarm-restic-(?<nodeId>\w+)-\w+$/;
 
-/** `restic unlock` removes all locks that are older than 30 minutes, whoever has made them. */
+/**
+ * `restic unlock` removes all locks that are older than 30 minutes, whoever holds them. So it must not run while a
+ * user's lock is close to that age.
+ */
 const SOON_STALE_MS = 29 * 60_000;
 
 export interface LockFacts {
@@ -22,16 +28,18 @@ export interface LockFacts {
   /** Names of the runs that have a container on this node. */
   running: ReadonlySet<string>;
   now: Millis;
-  /** Whether the command needs the repository alone. Otherwise, only exclusive locks are in its way. */
+  /** Whether the command needs exclusive access to the repository. Otherwise, only exclusive locks block it. */
   exclusive: boolean;
 }
 
 export type LockPlan =
-  /** These runs are dead. Empty: the locks have gone meanwhile. */
+  /** Remove the locks of these dead runs. An empty list means that the blocking locks have disappeared. */
   | { action: 'remove'; runs: string[] }
-  /** The lock is that of a run that may be alive. It goes, or grows old. */
+  /**
+   * The lock belongs to a run that may be alive. Wait until the lock is released, or is old enough to count as dead.
+   */
   | { action: 'wait'; lock: Lock }
-  /** The lock is that of a user. */
+  /** The lock belongs to a user's own restic. */
   | { action: 'refuse'; lock: Lock };
 
 export function planLocks(locks: readonly Lock[], { nodeId, running, now, exclusive }: LockFacts): LockPlan {

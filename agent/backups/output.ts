@@ -1,4 +1,7 @@
-/** Reads what restic prints, and names the cause of a failure (doc/075_scripting.rst of restic). Pure. */
+/**
+ * Parses restic's output, and classifies the cause of a failure (see doc/075_scripting.rst in restic's repository).
+ * Pure.
+ */
 import type { Millis } from '../../lib/clock.js';
 import { cut } from '../../lib/cut.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
@@ -7,7 +10,7 @@ import { formatMillis } from '../../lib/units.js';
 import type { CallProgress } from '../../model/volume/calls/calls.js';
 import { KILLED } from '../exec/exec.js';
 
-/** A line of `--json`. Zero values may be missing, and other kinds of line may come. */
+/** A line of `--json` output. Fields with zero values may be missing, and restic may print other message types. */
 export interface ResticLine {
   message_type?: string;
   message?: string;
@@ -25,7 +28,7 @@ export interface ResticLine {
 
 const EXIT = { incomplete: 3, missing: 10, locked: 11, password: 12 };
 
-/** Returns undefined unless the line is an object in JSON. */
+/** Returns undefined unless the line is a JSON object. */
 export function parseLine(line: string): ResticLine | undefined {
   if (!line.startsWith('{')) return undefined;
   try {
@@ -36,8 +39,8 @@ export function parseLine(line: string): ResticLine | undefined {
 }
 
 /**
- * Returns a reader for the lines of one command. A backup counts its files while it stores them, so its total grows,
- * and is unknown until restic first estimates the remaining time.
+ * Returns a function that extracts the progress from the lines of one command. A backup counts its files while it
+ * stores them, so its total grows, and is unknown until restic first estimates the remaining time.
  */
 export function createProgressReader(command: string): (line: ResticLine | undefined) => CallProgress | undefined {
   let isTotalKnown = command !== 'backup';
@@ -51,10 +54,10 @@ export function createProgressReader(command: string): (line: ResticLine | undef
   };
 }
 
-/** Returns a line about progress without its times, which change even if nothing else does. */
+/** Returns a progress line without its times, which change even if there is no progress. */
 export const withoutTimes = (line: string): string => line.replace(/^\[[\d:]+\]|"seconds_\w+":\d+,?/g, '');
 
-/** `printed`: by `restic version`. */
+/** `versionOutput` is the output of `restic version`. */
 export function isRecentEnough(printed: string): boolean {
   const [, major = '0', minor = '0'] = /\brestic (\d+)\.(\d+)/.exec(printed) ?? [];
   return Number(major) > 0 || Number(minor) >= 18;
@@ -66,13 +69,16 @@ const REQUEST_SUCCEEDED = /^(?<request>\w+\(.*?\)) operation successful/;
 const FIRST_REQUEST = 'Stat(<config/>)';
 const OWN_FILE = / \/(tmp|cache)\//;
 const VANISHED = /: no such file or directory$/;
-/** Lines that only lead to the one with the cause, or give advice for restic's own users. */
+/** Lines that only introduce the line with the cause, or give advice for restic's own users. */
 const NOISE = /^(@|signal \w+ received|Is there a repository|the `unlock` command|\/|s3:|sftp:\S)|^$/;
-/** What an SFTP server prints, and ssh's warnings about its age. The errors of ssh have no prefix (access.ts). */
+/**
+ * What an SFTP server prints, and ssh's warnings that the server is outdated. ssh's real errors have no prefix, because
+ * they go through a log file.
+ */
 const ABOUT_SERVER = /^(subprocess ssh:|\*\* )/;
 const LINES_KEPT = 20;
 
-/** Causes that restic, ssh and the servers only tell in words. The first one that fits counts. */
+/** Causes that restic, ssh and the servers report only as text. The first match wins. */
 const CAUSES = [
   [
     'full',
@@ -92,43 +98,46 @@ const CAUSES = [
 ] as const;
 type Cause = (typeof CAUSES)[number][0];
 
-/** Causes that another attempt does not cure. */
+/** Causes that a retry does not fix. */
 const LASTING = new Set<Cause | undefined>(['full', 'certificate', 'denied']);
 
-/** Paths and addresses are left out, since they can contain any word. */
+/** Ignores paths and addresses, since they can contain any word. */
 function causeOf(text: string): Cause | undefined {
   const told = text.replace(/\S*\/\S*/g, '');
   return CAUSES.find(([, words]) => words.test(told))?.[0];
 }
 
-/** What one command of restic has written to its standard error. */
+/** Collects what one restic command writes to its standard error, and turns that into errors for users. */
 export class Complaints {
   readonly #command: string;
   readonly #address: string;
-  /** About the target, or about restic itself. */
+  /** Errors about the target, or about restic itself. */
   readonly #general: string[] = [];
-  /** About single files of the volume or the repository. */
+  /** Errors about single files of the volume or the repository. */
   readonly #items: string[] = [];
-  /** The requests that restic is repeating: since when, and their last error. */
+  /** The requests that restic is retrying, each with the time of its first failure and its last error. */
   readonly #failing = new Map<string, { since: Millis; reason: string }>();
   #haveAllVanished = true;
 
-  /** `address`: of the repository, as users know it. */
+  /** `address` is the repository's address as users know it. */
   constructor(command: string, address: string) {
     this.#command = command;
     this.#address = address;
   }
 
-  /** Whether its only trouble was with files that were removed while it read the volume. */
+  /** Whether all file errors were about files that were removed while restic read the volume. */
   get isAboutVanished(): boolean {
     return this.#items.length > 0 && this.#haveAllVanished;
   }
-  /** What it has said, in one line. */
+  /** All collected errors, in one line. */
   get detail(): string {
     return cut([...this.#items, ...this.#general].join('; '), limits.backup_detail_bytes_max);
   }
 
-  /** Returns an error if it is no use to let restic try on. `patience`: how long one request may keep failing. */
+  /**
+   * Records a line. Returns an error if further retries by restic are pointless. `retryTimeout` is how long one request
+   * may keep failing.
+   */
   hear(line: string, now: Millis, patience: Millis): SwarmError | undefined {
     const { request, reason } = (REQUEST_FAILED.exec(line) ?? REQUEST_SUCCEEDED.exec(line))?.groups ?? {};
     if (request === undefined) return void this.#note(line);
@@ -139,7 +148,7 @@ export class Complaints {
     return isOver || LASTING.has(causeOf(reason)) ? this.#ofRequest(request, reason) : undefined;
   }
 
-  /** Returns the error for a command that has made no progress for this long. */
+  /** Returns the error for a command that has made no progress for `ms`. */
   stalled(ms: Millis): SwarmError {
     const [request, last] = [...this.#failing].at(-1) ?? [];
     if (request !== undefined && last) return this.#ofRequest(request, last.reason);
@@ -161,13 +170,14 @@ export class Complaints {
       return swarmError('BACKUP_UNREADABLE', { detail: this.detail });
     if (code === KILLED)
       return swarmError('RESTIC_KILLED', { command, memory: `${limits.restic_memory_bytes / 1024 ** 3} GiB` });
-    // A full disk is the node's if the error is about a single file, or about restic's own files.
+    // Leave out errors about single files and about restic's own files: a full disk there is the node's disk, not the
+    // target's.
     const lines = [
       ...[...this.#failing.values()].map(({ reason }) => reason),
       ...this.#general.filter((line) => !OWN_FILE.test(line)),
     ];
     for (const [cause] of CAUSES) {
-      // The line of ssh comes last, and says more than restic's.
+      // ssh's line comes last, and is more specific than restic's.
       const line = lines.findLast((each) => causeOf(each) === cause);
       if (line !== undefined) return this.#ofCause(cause, line);
     }

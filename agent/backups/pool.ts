@@ -1,5 +1,6 @@
 /**
- * The containers of restic that the calls of one operation share, since a container costs as much as a short command.
+ * Pools of restic containers. The calls of one operation name the same pool and reuse its containers, since starting a
+ * container takes as long as a short command.
  *
  * Never: gives a container to two calls at once, or to another pool; keeps a container whose call has failed, or that
  * can write to a volume.
@@ -17,9 +18,9 @@ export type PoolRequest = ContainerOptions & Pooled;
 
 interface Member<Container> {
   container: Container;
-  /** With which the container was opened. */
+  /** The request with which the container was opened. */
   request: PoolRequest;
-  /** Stops the timer of its removal. Undefined while a call uses the container. */
+  /** Cancels the timer that removes the idle container. Undefined while a call uses the container. */
   wake?: Cancel | undefined;
 }
 
@@ -46,7 +47,7 @@ export class ContainerPools<Container extends PooledContainer = ResticContainer>
     }
   }
 
-  /** Resolves when the idle containers are gone. The others go when their calls end. */
+  /** Resolves when the pool's idle containers are removed. Busy containers are removed when their calls end. */
   async close(pool: string): Promise<void> {
     const members = this.#membersOf(pool);
     for (const member of members) this.#members.delete(member);

@@ -1,4 +1,4 @@
-/** Runs the commands of restic on one repository. Each ends in bounded time if the target fails or hangs. */
+/** Runs restic commands on one repository. Each command ends in bounded time if the backup target fails or hangs. */
 import { linesOf } from '../../engine/streams/lines.js';
 import { hasCode } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -12,17 +12,17 @@ import { Watchdog } from './watchdog.js';
 export interface RunOptions {
   input?: Source;
   onProgress?: (progress: CallProgress) => void;
-  /** Whether the failure is a result. */
+  /** Whether this failure is returned in the result instead of being thrown. */
   accepts?: (failure: Error, complaints: Complaints) => boolean;
 }
 
 export interface Ran {
-  /** The lines of its output, without those about progress. */
+  /** The lines of standard output, without the progress lines. */
   lines: string[];
   summary: ResticLine;
-  /** What it has written to its standard error. */
+  /** What restic has written to its standard error. */
   detail: string;
-  /** The one that `accepts` has accepted. */
+  /** The failure that `isAcceptable` has accepted, if any. */
   failure: Error | undefined;
 }
 
@@ -31,7 +31,7 @@ const LONG = new Set(['backup', 'restore', 'dump', 'prune', 'check']);
 
 export class Restic {
   readonly container: ResticContainer;
-  /** Below the target's address. */
+  /** The repository's path below the target's address. */
   readonly folder: string;
 
   constructor(container: ResticContainer, folder: string) {
@@ -39,12 +39,12 @@ export class Restic {
     this.folder = folder;
   }
 
-  /** As users know it. */
+  /** The repository's address as users know it. */
   get address(): string {
     return `${this.container.access.address.text}/${this.folder}`;
   }
 
-  /** Throws the errors of output.ts, and those of the input. */
+  /** Throws an error that names the cause if restic fails, and passes on errors of `options.input`. */
   async run(args: readonly string[], options: RunOptions = {}): Promise<Ran> {
     const command = new Command(this, args, options, this.container.signal);
     const lines: string[] = [];
@@ -63,7 +63,7 @@ export class Restic {
     return { lines, summary, detail: command.complaints.detail, failure: command.accepted };
   }
 
-  /** Returns the output of a command that prints data. */
+  /** Streams the output of a command that prints data. */
   source(args: readonly string[]): Source {
     const start = (signal: AbortSignal): Command => new Command(this, args, {}, signal);
     return async function* (signal) {
@@ -76,18 +76,21 @@ export class Restic {
     };
   }
 
-  /** Returns what a command prints with `--json`. */
+  /** Runs a command with `--json`, and parses its output. */
   async json<Answer>(args: readonly string[]): Promise<Answer | undefined> {
     const text = (await this.run([...args, '--json'])).lines.join('\n');
     return text.trim() === '' ? undefined : (JSON.parse(text) as Answer);
   }
 
-  /** Without a lock, neither a dead run nor a target that is full or read-only is in the way. */
+  /**
+   * Takes no lock by default, so that it also works with a dead run's lock, and with a target that is full or
+   * read-only.
+   */
   async snapshots({ lock = false } = {}): Promise<Snapshot[]> {
     return this.#listed((await this.json<Snapshot[] | null>(['snapshots', ...(lock ? [] : ['--no-lock'])])) ?? []);
   }
 
-  /** Lists the snapshots, and tells which of them `restic forget` would remove with these options. */
+  /** Lists the snapshots, and returns which of them `restic forget` would remove with these options. */
   async planRetention(policy: readonly string[]): Promise<{ snapshots: Snapshot[]; expired: Snapshot[] }> {
     if (policy.length === 0) return { snapshots: await this.snapshots(), expired: [] };
     type Group = Record<'keep' | 'remove', Snapshot[] | null>;
@@ -96,7 +99,10 @@ export class Restic {
     return { snapshots: this.#listed([...groups.flatMap(({ keep }) => keep ?? []), ...expired]), expired };
   }
 
-  /** What an earlier call of the pool has listed. Snapshots may have come and gone since, but they never change. */
+  /**
+   * The snapshots that an earlier call in the same container pool has listed. Snapshots may have been added or removed
+   * since, but they never change.
+   */
   get knownSnapshots(): Snapshot[] | undefined {
     return this.container.listings.get(this.address);
   }
@@ -118,7 +124,7 @@ export const unlessMissing = <Result>(work: Promise<Result>): Promise<Result | u
     return undefined;
   });
 
-/** One run of restic, with the watch over it. */
+/** One restic process, with a watchdog that aborts it if it stalls. */
 class Command {
   readonly complaints: Complaints;
   readonly watchdog: Watchdog;
@@ -174,7 +180,10 @@ class Command {
     }
   }
 
-  /** A dump may print nothing for a long time, which is no fault of the target. */
+  /**
+   * Pauses the watchdog while waiting for input. A dump may print nothing for a long time, which is not the target's
+   * fault.
+   */
   #excused(input: Source): Source {
     const { watchdog } = this;
     return async function* (signal) {

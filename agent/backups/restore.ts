@@ -1,4 +1,7 @@
-/** Fills a staging volume with a backup. It takes no lock, so it waits for none, and can read from a full target. */
+/**
+ * Restores a backup into a staging volume, which can later replace the real volume. A restore takes no repository lock,
+ * so it never waits for a lock, and can read from a full target.
+ */
 import { existsSync } from 'node:fs';
 import { flush } from '../../engine/archives/volume-folder.js';
 import { diskSpace } from '../../lib/disk.js';
@@ -18,14 +21,14 @@ import { withDiskReserve } from './disk-reserve.js';
 
 const restoreFiles: Restorer = async (restoring) => {
   const { restic, backup, context } = restoring;
-  // SELinux labels are those of the other host.
+  // Skip SELinux labels, since they belong to the host on which the backup was made.
   const options = ['--verify', '--sparse', '--exclude-xattr', 'security.selinux', '--target', RESTORED];
   await restic.run(['restore', '--json', '--no-lock', ...options, backup.snapshot], { onProgress: context.progress });
   await restoreSeed(restoring);
   return {};
 };
 
-/** By the kinds of backups of volumes. */
+/** The restorer for each kind of volume backup. */
 const RESTORERS: Partial<Record<StoredBackup['kind'], Restorer>> = {
   files: restoreFiles,
   dump: loadDump,
@@ -38,7 +41,8 @@ export function restoreBackup(
   context: CallContext,
 ): Promise<ResultOf<'backup-restore'>> {
   const { repository, pool, volume, staging } = request;
-  // The other kinds are what a user's image has printed, and that image runs on the staging volume.
+  // Only restores of files mount the staging volume in restic's container. The other kinds are the output of a user's
+  // image, and that image runs on the staging volume.
   const mounts = request.backup.kind === 'files' ? [stagingMount(staging)] : [];
   const fill = (signal: AbortSignal): Promise<ResultOf<'backup-restore'>> =>
     deps.pools.use({ pool, target: repository.target, signal, mounts }, async (container) => {
@@ -49,7 +53,7 @@ export function restoreBackup(
     });
   return deps.staging.fill({ volume, staging }, async ({ Mountpoint: folder }) => {
     const [{ clock }, { signal }, isHere] = [deps, context, existsSync(folder)];
-    // A test is discarded, so it need not reach the disk.
+    // The data of a restore test is discarded, so it need not be flushed to disk.
     if (request.test && isHere)
       return withDiskReserve({ clock, signal, bytes: request.backup.bytes, space: () => diskSpace(folder) }, fill);
     const result = await fill(signal);

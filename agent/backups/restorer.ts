@@ -1,4 +1,7 @@
-/** What the restores of all kinds of backups share. */
+/**
+ * Types and helpers that the restores of all kinds of backups share. A restore writes to a staging volume, which can
+ * later replace the real volume.
+ */
 import type { MountSettings } from 'dockerode';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import type { StoredBackup } from '../../model/volume/calls/backup.js';
@@ -12,9 +15,9 @@ import { PATHS } from './snapshots.js';
 
 export interface Restoring {
   deps: BackupDeps;
-  /** Only for a backup of files, its container has the staging volume. */
+  /** restic's container mounts the staging volume only for a backup of files. */
   restic: Restic;
-  /** As the repository has it. */
+  /** The backup as listed in the repository. */
   backup: StoredBackup;
   request: RequestOf<'backup-restore'>;
   context: CallContext;
@@ -24,13 +27,16 @@ export interface Restoring {
 export type Restorer = (restoring: Restoring) => Promise<Omit<ResultOf<'backup-restore'>, 'bytes'>>;
 
 export const RESTORED = '/restored';
-/** It is a folder below RESTORED. So restic also restores the owner and the mode of the volume's top. */
+/**
+ * Where containers mount the staging volume. The path is below RESTORE_ROOT, so that restic also restores the owner and
+ * the mode of the volume's root folder.
+ */
 export const STAGED = `${RESTORED}${PATHS.files}`;
 
 export const stagingMount = (staging: string): MountSettings =>
   ({ Type: 'volume', Source: staging, Target: STAGED, VolumeOptions: { NoCopy: true } }) as MountSettings;
 
-/** Runs `use` with a sandbox that has the staging volume at STAGED. */
+/** Runs `use` with a sandbox container that mounts the staging volume at STAGING_PATH. */
 export function withStaged<Result>(
   { deps, request, context: { signal } }: Restoring,
   use: (sandbox: Sandbox) => Promise<Result>,
@@ -41,7 +47,9 @@ export function withStaged<Result>(
 
 export const notLoaded = (why: string): SwarmError => swarmError('BACKUP_NOT_LOADED', { why });
 
-/** Returns the content of a backup that is one file. It fails before its end if a part is missing. */
+/**
+ * Streams the content of a backup that consists of one file. If data is missing, the stream throws instead of ending.
+ */
 export const contentOf = ({ restic, backup, context }: Restoring): Source =>
   async function* (signal) {
     let bytes = 0;

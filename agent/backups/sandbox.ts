@@ -1,13 +1,14 @@
 /**
- * The container for scripts that work on what a user's image has written. It has no target, no credentials and no
- * network, and can write only to its volume. So a planted link or a hostile archive reaches nothing else.
+ * The container for scripts that process what a user's image has written. It has no access to the backup target, no
+ * credentials and no network, and can write only to its volume. So a planted symlink or a malicious archive cannot
+ * reach anything else.
  */
 import type { MountSettings } from 'dockerode';
 import type { BackupDeps } from './deps.js';
 import { ToolContainer } from './tool-container.js';
 
 export interface SandboxOptions {
-  /** That of the target: "" for the default. */
+  /** The backup target's restic image, or "" for the default. */
   image: string;
   signal: AbortSignal;
   mounts: MountSettings[];

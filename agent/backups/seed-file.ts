@@ -1,4 +1,7 @@
-/** The seed record of a project's folder, as a file beside the volume's data in its snapshot. */
+/**
+ * Backs up and restores a volume's seed record: the list of the project files that were copied into the volume. The
+ * snapshot stores the record as a file beside the volume's data.
+ */
 import { Readable } from 'node:stream';
 import { messageOf } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -11,7 +14,10 @@ import { notLoaded, type Restoring } from './restorer.js';
 
 export const SEED_PATH = '/project.json';
 
-/** Returns "" for a volume that is no folder of a project. An empty one would be filled anew without its record. */
+/**
+ * Returns "" for a volume that does not hold a project's folder. Without its record, an empty volume would be seeded
+ * again after a restore.
+ */
 export async function seedTextOf({ work }: BackupDeps, source: BackupSource): Promise<string> {
   const volume = source.kind === 'files' ? await work.engine.named(source.volume) : undefined;
   const seed = volume && exportSeed(volume);
@@ -22,7 +28,10 @@ export async function putSeedFile({ container }: Restic, text: string): Promise<
   if (text !== '') await container.shell(`cat >${SEED_PATH}`, () => Readable.from([Buffer.from(text)]));
 }
 
-/** Gives the staging volume the record of its backup. Its adoption passes that on. */
+/**
+ * Gives the staging volume the seed record from its backup. The record moves along when the staging volume replaces the
+ * real volume.
+ */
 export async function restoreSeed({ deps, restic, backup, request, context }: Restoring): Promise<void> {
   const staging = backup.seedBytes ? await deps.work.engine.named(request.staging) : undefined;
   if (!staging || !isReachable(staging)) return;
@@ -36,7 +45,8 @@ export async function restoreSeed({ deps, restic, backup, request, context }: Re
   try {
     await importSeed(staging, JSON.parse(Buffer.concat(pieces).toString()) as MovedSeed);
   } catch (error) {
-    // The data matters more. Without the record, no merge changes what differs from the project.
+    // Only warn, since the data matters more. Without the record, later merges leave alone all files that differ from
+    // the project.
     deps.log.warn({ volume: request.volume, reason: messageOf(error) }, 'cannot restore the list of project files');
   }
 }

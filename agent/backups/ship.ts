@@ -1,4 +1,8 @@
-/** Takes the WAL from a receiver's volume to the target, as parts. */
+/**
+ * Ships PostgreSQL's WAL from the spool (the volume of the WAL receiver) to the backup target. Each upload is a restic
+ * snapshot called a "part". A "chain" is one unbroken WAL history, and a "fingerprint" is a checksum of a segment up to
+ * a position, which identifies that history.
+ */
 import { parseTime, rfc3339 } from '../../lib/clock.js';
 import { lastFingerprint, PART_PATH, reachOf, SPOOL } from '../../model/volume/archive.js';
 import type { ArchivePart } from '../../model/volume/calls/archive.js';
@@ -42,7 +46,7 @@ export async function ship(deps: BackupDeps, request: Shipment, signal: AbortSig
     const restic = new Restic(container, repositoryFolder(repository));
     const snapshots = await unlessMissing(restic.snapshots());
     if (!snapshots && create) {
-      await listRepositories(container); // as in createRepository. But the index lists only volumes
+      await listRepositories(container); // as in createRepository, but the index lists no WAL repositories
       await restic.init();
     }
     return Sandbox.use(deps, { image: target.image, signal, mounts: [mountOf(name)] }, (sandbox) =>
@@ -78,8 +82,9 @@ async function storeChains(
 }
 
 /**
- * Whether the segments have the end of what the target has, or begin after it. After a snapshot of a whole host is put
- * back, the database, the receiver and the leader all agree with each other, and only the target knows better.
+ * Whether the segments contain the end of the archived WAL, or begin after it. After a whole host is reverted to a
+ * snapshot, the database, the receiver and the leader all agree with each other, and only the target shows that they
+ * went back in time.
  */
 async function continues(spool: Spool, gathered: GatheredSegments, parts: readonly ArchivePart[]): Promise<boolean> {
   const end = parseFingerprint(lastFingerprint(parts));
@@ -100,12 +105,12 @@ async function storePart(
   const isReached = claimed && (await spool.contains(part, claimed));
   const reach = reachOf({ first, until, position, fingerprint: isReached ? fingerprint : '' }, stored);
   const tags = tagOptions({ chain, first, last, ...reach });
-  // Each new link changes the ctime of a file.
+  // Each new hard link changes the ctime of a file.
   const options = ['--json', '--host', ARCHIVE, '--ignore-ctime', ...tags, ...restic.container.layout.exclusion];
   await pastLocks(restic, { exclusive: false }, () => restic.run(['backup', ...options, PART_PATH]));
 }
 
-/** Returns the oldest first. `restic`: for the repository of the log. */
+/** Returns the oldest part first. `restic` must be the client for the WAL repository. */
 export async function archiveParts(restic: Restic): Promise<ArchivePart[]> {
   return partsIn(await unlessMissing(restic.snapshots()));
 }

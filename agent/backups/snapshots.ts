@@ -1,32 +1,35 @@
-/** What the snapshots of our repositories look like. docs/internals/volumes.md describes it for users. Pure. */
+/**
+ * How the cluster's backups are stored as restic snapshots: the host name holds a snapshot's status, and tags hold its
+ * metadata. docs/internals/volumes.md describes the format for users. Pure.
+ */
 import { parseTime, rfc3339 } from '../../lib/clock.js';
 import type { Base, KeptSets, SetTags, StoredBackup } from '../../model/volume/calls/backup.js';
 import type { RepositoryName } from '../../model/volume/repository.js';
 import type { BackupRetention } from '../../proto/types.js';
 
-/** As `restic snapshots --json` prints it. */
+/** A snapshot, as `restic snapshots --json` prints it. */
 export interface Snapshot {
   id: string;
   time: string;
   hostname?: string;
   tags?: string[];
-  /** The snapshot from which it was rewritten. */
+  /** The snapshot from which this snapshot was rewritten. */
   original?: string;
   summary?: { total_bytes_processed?: number; backup_end?: string };
 }
 
 /**
- * The host name of a snapshot tells whether it counts. A tag cannot: to change one, restic needs the repository alone,
- * so any lock would fail the backup.
+ * A snapshot counts as a backup only once the leader has confirmed it. The status is the host name rather than a tag,
+ * because restic needs an exclusive lock to change a tag, so any other lock would fail the backup.
  */
 export const CONFIRMED = 'confirmed';
 export const UNCONFIRMED = 'unconfirmed';
-/** Complete, but too small to count. */
+/** The backup is complete, but too small to be trusted. */
 export const SUSPECT = 'suspect';
-/** Parts of the WAL need no confirmation, since each must continue the ones before. */
+/** A part of the WAL archive. Parts need no confirmation, since each must continue the previous parts. */
 export const ARCHIVE = 'archive';
 
-/** The path in a snapshot, by its kind. */
+/** The path of the data in a snapshot, by the kind of backup. */
 export const PATHS = {
   files: '/data',
   dump: '/dump',
@@ -49,7 +52,7 @@ export function tagOf({ tags = [] }: Snapshot, name: string): string {
   return value.replace(/(%[\dA-F]{2})+/g, (code) => Buffer.from(code.replaceAll('%', ''), 'hex').toString());
 }
 
-/** Returns the snapshots that count, oldest first. `withSuspect`: and the suspect ones among them. */
+/** Returns the confirmed backups, oldest first. `withSuspect` also includes the suspect backups. */
 export function backupsIn(snapshots: readonly Snapshot[], { withSuspect = false } = {}): StoredBackup[] {
   const backups = snapshots.flatMap((snapshot): StoredBackup[] => {
     const kind = tagOf(snapshot, 'kind');
@@ -105,7 +108,7 @@ function baseOf(snapshot: Snapshot): Base {
   };
 }
 
-/** Returns the repositories that the snapshots of a target's index name, each once. */
+/** Returns the distinct repositories that the snapshots of a target's index name. */
 export function repositoriesIn(snapshots: readonly Snapshot[]): RepositoryName[] {
   const names = snapshots
     .map((snapshot) => ({ clusterId: tagOf(snapshot, 'cluster'), volumeId: tagOf(snapshot, 'volume') }))
@@ -114,8 +117,9 @@ export function repositoriesIn(snapshots: readonly Snapshot[]): RepositoryName[]
 }
 
 /**
- * Returns the expired base backups that must stay all the same: the first of each chain, once an older backup stays. No
- * other chain's WAL leads to its moments, so `keep` would cut a hole into the time that can be restored.
+ * Returns the expired base backups that must be kept anyway: the first backup of each chain (unbroken WAL history), if
+ * an older backup is kept. No other chain's WAL covers that period, so removing the backup would leave a gap in the
+ * restorable time range.
  */
 export function chainStarts(backups: readonly StoredBackup[], expired: ReadonlySet<string>): string[] {
   const oldestKept = backups.findIndex(({ snapshot }) => !expired.has(snapshot));
@@ -128,7 +132,10 @@ export function chainStarts(backups: readonly StoredBackup[], expired: ReadonlyS
 
 const PERIODS = ['last', 'hourly', 'daily', 'weekly', 'monthly', 'yearly'] as const;
 
-/** Returns the options of `restic forget` that apply `keep` to the snapshots of each host name. Empty: all stay. */
+/**
+ * Returns the options of `restic forget` that apply `keep` to the snapshots of each host name. An empty list means that
+ * all snapshots are kept.
+ */
 export function keepOptions(keep: BackupRetention): string[] {
   const counts = PERIODS.flatMap((period) => (keep[period] > 0 ? [`--keep-${period}`, String(keep[period])] : []));
   return counts.length === 0 ? [] : ['--group-by', 'host', ...counts];

@@ -1,4 +1,8 @@
-/** The volume of a receiver, as a sandbox has it. The receiver runs a user's image, and may write anything at any time. */
+/**
+ * Reads and cleans up the spool: the volume to which the WAL receiver writes PostgreSQL's WAL segments, with one folder
+ * for each chain (unbroken WAL history). All commands run in a sandbox container, since the receiver runs a user's
+ * image and may write anything at any time.
+ */
 import { text } from 'node:stream/consumers';
 import { parseTime } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
@@ -13,14 +17,15 @@ import type { Sandbox } from './sandbox.js';
 
 const CHAIN = /^[\da-z]{8,}$/;
 const SEGMENT = /^[\dA-F]{24}$/;
-/** The names of 100,000 segments. */
+/** Enough for the names of 100,000 segments. */
 const OUTPUT_BYTES_MAX = 4 * 2 ** 20;
-/** PostgreSQL allows no larger ones. */
+/** The largest segment size that PostgreSQL allows. */
 const SEGMENT_BYTES_MAX = 2 ** 30;
 
 /**
- * Links the files of the chain $1 into one folder, since the open segment may get another name before restic reads it.
- * Prints the chain's `ReceivedWal`, which $2 replaces, and then each name. That of an empty file begins with "-".
+ * Hard-links the files of chain $1 into one folder, since the open segment may be renamed before restic reads it.
+ * Prints the chain's stored `ReceivedWal`, which a non-empty $2 replaces, and then each file name. The name of an empty
+ * file is prefixed with "-".
  */
 const GATHER = `
 cd "${SPOOL}/$1"
@@ -37,17 +42,17 @@ done
 # Its time may not show a write that came just after restic last looked.
 touch -c ${PART_PATH}/*${OPEN_SUFFIX}`;
 
-/** Finds the gathered segment $1. */
+/** Sets $file to the path of the gathered segment $1. */
 const FIND = `file=${PART_PATH}/$1; [ -e "$file" ] || file=$file${OPEN_SUFFIX}`;
 const DIGEST = `${FIND}; dd if="$file" bs=1048576 iflag=skip_bytes,count_bytes skip="$2" count="$3" | sha256sum`;
 
-/** How far the database has confirmed the receiver to be. */
+/** The time and the WAL position that the receiver has reached, as confirmed by the database. */
 export type ReceivedWal = Pick<Required<ArchivePart>, 'until' | 'position'>;
 
 export interface GatheredSegments extends ReceivedWal {
-  /** In their order, and without the suffix of the open one. */
+  /** The segment names in order, without the suffix that marks the open segment. */
   segments: string[];
-  /** A segment of which the receiver has nothing yet, or "". */
+  /** A segment whose file is still empty, or "". */
   awaited: string;
 }
 
@@ -64,7 +69,10 @@ export class Spool {
     ).filter((name) => CHAIN.test(name));
   }
 
-  /** Fills PART_PATH with what the chain has now. Without a time in `received`, that of the last call stays. */
+  /**
+   * Fills PART_PATH with the chain's current segments. If `received` has no time, the value from the previous call is
+   * kept.
+   */
   async gather(chain: string, received?: ReceivedWal): Promise<GatheredSegments> {
     const note = received?.until ? `${received.until} ${received.position}` : '';
     const [known = '', ...files] = await this.#lines(GATHER, chain, note);
@@ -78,14 +86,17 @@ export class Spool {
     };
   }
 
-  /** Whether the gathered segments have this history, up to that place. */
+  /**
+   * Whether the gathered segments match the fingerprint (a checksum of a segment up to a position), and so contain the
+   * same history.
+   */
   async contains({ segments }: GatheredSegments, fingerprint: Fingerprint): Promise<boolean> {
     return segments.includes(fingerprint.segment) && (await this.#digest(fingerprint)) === fingerprint.digest;
   }
 
   /** Returns the fingerprint of the last gathered byte that is not zero, or "". No receiver may write meanwhile. */
   async fingerprint({ segments }: GatheredSegments): Promise<string> {
-    // The last one may have been created, and not yet written to.
+    // The last segment may exist without having been written to yet.
     for (const segment of segments.slice(-2).reverse()) {
       const end = await this.#run([`${FIND}; cat "$file"`, segment], SEGMENT_BYTES_MAX, lengthWithoutPadding);
       if (end > 0) return fingerprintText({ segment, end, digest: await this.#digest({ segment, end }) });

@@ -1,4 +1,10 @@
-/** Stores a snapshot, which does not count before the leader has confirmed it. */
+/**
+ * Stores a backup as a restic snapshot, and runs the user's `before` and `after` hooks. The snapshot counts as a backup
+ * only after the leader has confirmed it.
+ *
+ * With `onCue`, the node prepares the backup and then waits at a barrier until the leader releases it. That keeps short
+ * the time for which tasks are paused.
+ */
 import type { MountSettings } from 'dockerode';
 import { must } from '../../lib/assert.js';
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
@@ -25,7 +31,10 @@ import { pastLocks } from './unlock.js';
 type Request = RequestOf<'backup-store'>;
 type Stored = ResultOf<'backup-store'>;
 
-/** Label of a volume that the engine has created for restic's mount, because somebody had just removed it. */
+/**
+ * Label of a volume that the engine created by accident for restic's mount, because somebody had just removed the real
+ * volume.
+ */
 const UNWANTED_LABEL = 'com.docker.swarm.created-by-backup';
 
 export async function storeBackup(deps: PoolDeps, request: Request, context: CallContext): Promise<Stored> {
@@ -36,7 +45,7 @@ export async function storeBackup(deps: PoolDeps, request: Request, context: Cal
   const [stored] = await Promise.allSettled([store(deps, request, context)]);
   const [ended] = await Promise.allSettled([after && runHook(deps, 'after', after)]);
   const warnings = ended.status === 'rejected' ? [messageOf(ended.reason)] : [];
-  // The manager may be gone, or get another error.
+  // Also log the warning, since the manager may be gone, or may get a different error instead.
   for (const reason of warnings)
     deps.log.warn({ volume: request.repository.volumeId, reason }, 'a command of a backup failed');
   if (stored.status === 'rejected') throw stored.reason;
@@ -63,7 +72,8 @@ async function store(deps: PoolDeps, request: Request, context: CallContext): Pr
         await awaitCue(deps, context);
         await checkVolume(deps, source);
       }
-      // Tasks wait from the cue on, so the file is only written again after a merge.
+      // Tasks are paused once the barrier is released, so rewrite the seed file only if a merge of project files has
+      // changed it.
       const seed = onCue && early !== '' ? await seedTextOf(deps, source) : early;
       if (seed !== early) await putSeedFile(restic, seed);
       const seedBytes = Buffer.byteLength(seed);
@@ -90,14 +100,18 @@ async function prepare(
   { repository, source, create, before }: Request,
 ): Promise<Snapshot[] | undefined> {
   if (create) return createRepository(restic, repository);
-  // A lock or a wrong password must show before a command has begun, and before an upload is read.
+  // Detect a lock or a wrong password before a user's command starts, and before an upload is read.
   return before || source.kind !== 'files' ? probeRepository(restic) : undefined;
 }
 
+/** The byte that the node sends when it reaches the barrier, and again when it has read the volume. */
 const CUE = Buffer.of(1);
 const SHARED = { exclusive: false };
 
-/** A leader that loses its power closes no connection. So only its heartbeats show that the cue may still come. */
+/**
+ * Waits until the leader releases the barrier by ending its upload, which carries only heartbeats. They are needed
+ * because a leader that loses power does not close its connection.
+ */
 async function awaitCue({ clock }: BackupDeps, { upload, signal }: CallContext): Promise<void> {
   const heartbeats = upload.iterator({ destroyOnReturn: false });
   const late = (): Error => swarmError('CANCELLED', { why: 'the manager has gone' });
@@ -132,10 +146,11 @@ async function backUp(
     const input = 'command' in source ? outputOf(restic.container.deps, source.kind, source) : upload;
     return (await restic.run([...args, '--stdin', '--stdin-filename', PATHS[kind]], { input, onProgress })).summary;
   }
-  // A program that runs may remove a file between the moments at which restic lists and opens it.
+  // A running program may remove a file after restic has listed it and before restic opens it.
   const accepts: RunOptions['accepts'] = (failure, { isAboutVanished }) =>
     !source.atRest && hasCode(failure, 'BACKUP_UNREADABLE') && isAboutVanished;
-  // restic skips the files that are as in the last snapshot of this path, whether that is confirmed or not.
+  // With `--group-by paths`, restic skips the files that are unchanged since the last snapshot of this path, confirmed
+  // or not.
   const walk = [
     '--group-by',
     'paths',
@@ -153,7 +168,10 @@ function mountOf(volume: string): MountSettings {
   return { Type: 'volume', Source: volume, Target: PATHS.files, ReadOnly: true, VolumeOptions } as MountSettings;
 }
 
-/** Throws BACKUP_VOLUME_MISSING, VOLUME_MISSING, IN_USE, and if a copy has left the volume with a part of its data. */
+/**
+ * Checks that the volume exists and is the expected copy, and, if it must be at rest, that no container uses it. Throws
+ * BACKUP_VOLUME_MISSING, VOLUME_MISSING or IN_USE. Also throws if an interrupted copy has left the volume incomplete.
+ */
 async function checkVolume({ work }: BackupDeps, source: BackupSource): Promise<void> {
   if (source.kind !== 'files') return;
   const { volume: name, atRest, mark } = source;

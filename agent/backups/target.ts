@@ -1,4 +1,7 @@
-/** The calls about a whole target, and its index. */
+/**
+ * Operations on a whole backup target. A target holds one restic repository for each volume, and an index: a further
+ * repository with one snapshot for each of the others.
+ */
 import { Readable } from 'node:stream';
 import type { RequestOf, ResultOf } from '../../model/volume/calls/calls.js';
 import { INDEX_FOLDER, repositoryFolder, type RepositoryName } from '../../model/volume/repository.js';
@@ -14,7 +17,7 @@ export async function checkTarget(
   { create }: RequestOf<'target-check'>,
 ): Promise<ResultOf<'target-check'>> {
   const index = indexOf(container);
-  // Its lock is a file that it writes and removes, as backups must.
+  // Listing with a lock writes and removes a file, which proves that the target is writable.
   const probe = () => pastLocks(index, { exclusive: false }, () => index.run(['snapshots', '--json']));
   const existing = await (create ? unlessMissing(probe()) : probe());
   if (!existing) await index.init();
@@ -32,8 +35,8 @@ export const probeRepository = (restic: Restic): Promise<Snapshot[]> =>
   pastLocks(restic, { exclusive: false }, () => restic.snapshots({ lock: true }));
 
 /**
- * Creates a repository unless it exists, and notes it in the index. The index must exist. So no repository is created
- * in the mount point of a disk that is missing, or with another password than the others. Returns its snapshots.
+ * Creates a repository unless it exists, adds it to the index, and returns its snapshots. The index must already exist.
+ * So no repository is ever created in the mount point of a missing disk, or with a different password than the others.
  */
 export async function createRepository(restic: Restic, name: RepositoryName): Promise<Snapshot[]> {
   const known = await listRepositories(restic.container);
@@ -51,7 +54,10 @@ async function addToIndex(restic: Restic, { clusterId, volumeId }: RepositoryNam
   await pastLocks(index, { exclusive: false }, () => index.run(args, { input }));
 }
 
-/** The cache is a volume, so it shows on which disk the volumes are. */
+/**
+ * Warns if a folder target is on the same disk as the node's volumes. restic's cache is a volume, so it shows which
+ * disk that is.
+ */
 export async function diskWarnings(container: ResticContainer): Promise<string[]> {
   const { kind, text } = container.access.address;
   if (kind !== 'folder') return [];

@@ -1,4 +1,7 @@
-/** The commands of users that run in the containers of their tasks: `before`, `after` and `dump`. */
+/**
+ * Runs a backup's commands in the containers of tasks: the user's `before` and `after` hooks, and commands that print a
+ * dump.
+ */
 import { Readable } from 'node:stream';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -40,7 +43,10 @@ const sourceOf =
   () =>
     Readable.from([Buffer.from(text)]);
 
-/** The output of a command that prints a backup. It fails before its end if the command fails, or prints nothing. */
+/**
+ * Streams the output of a command that prints a backup. The stream throws instead of ending if the command fails or
+ * prints nothing.
+ */
 export const outputOf = (
   deps: BackupDeps,
   role: Role,
@@ -56,7 +62,10 @@ export const outputOf = (
     if (isEmpty) throw failed(role, 'has printed nothing. It must write the data to its standard output');
   };
 
-/** Runs a command of a method. How it ends is for the leader to judge. */
+/**
+ * Runs a command for the WAL archive, and returns its exit code and output. The leader decides whether the command has
+ * failed.
+ */
 export async function answerOf(
   deps: BackupDeps,
   { input: text, ...command }: RequestOf<'archive-command'>,
@@ -81,7 +90,7 @@ export async function answerOf(
 
 function inTask(deps: BackupDeps, role: Role, { containerId, command }: ContainerCommand): Exec {
   checkIsTasks(deps, role, { containerId, command });
-  // A dump that nobody reads may keep locks in its database.
+  // Terminate an interrupted command, since a dump that nobody reads may keep holding locks in its database.
   const interrupt = (pid: number): Promise<void> => interruptCommand(deps.clock, pid, containerId, 'SIGTERM');
   return { containerId, command, name: role, failure: exitFailure(role), interrupt };
 }

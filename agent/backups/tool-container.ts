@@ -1,6 +1,7 @@
 /**
- * A container of restic's image. Its first process only waits for the end of its input, which is a connection of swarmd.
- * So when swarmd closes that or dies, the process interrupts restic, and the engine removes the container.
+ * Base class for helper containers that run restic's image. The container's main process only waits for the end of its
+ * standard input, which swarmd holds open. When swarmd closes that connection or dies, the process interrupts restic
+ * and exits, and the engine removes the container.
  */
 import type { Duplex } from 'node:stream';
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
@@ -29,7 +30,7 @@ export type ToolSettings = Pick<ContainerConfig, 'Hostname' | 'Env' | 'HostConfi
 
 export abstract class ToolContainer {
   readonly deps: BackupDeps;
-  /** That of the call that uses it. */
+  /** The abort signal of the call that currently uses this container. */
   signal: AbortSignal;
   readonly name: string;
   readonly #image: string;
@@ -37,7 +38,7 @@ export abstract class ToolContainer {
   #input: Duplex | undefined;
   #removed: Promise<void> | undefined;
 
-  /** `image`: "" for the default. */
+  /** An `image` of "" selects the default restic image. */
   protected constructor(deps: BackupDeps, image: string, signal: AbortSignal) {
     this.deps = deps;
     this.signal = signal;
@@ -52,7 +53,7 @@ export abstract class ToolContainer {
     return !this.#removed && this.#input?.readable === true;
   }
 
-  /** Returns the end of the output of a short script. Throws RESTIC_UNUSABLE. */
+  /** Runs a short script, and returns the end of its output. Throws RESTIC_UNUSABLE. */
   shell(script: string, input?: Source): Promise<string> {
     const failure = (code: number, said: string): Error => this.unusable(said || `exit code ${code}`);
     return executeToEnd(
@@ -97,7 +98,7 @@ export abstract class ToolContainer {
     const input = await client.upgrade(`/containers/${this.#id}/attach`, { query }).catch((error: unknown) => {
       throw engineError(error, { addr: client.addr, action: 'attaching to the container of restic failed' });
     });
-    input.on('error', () => undefined).resume(); // then its commands fail too
+    input.on('error', () => undefined).resume(); // the container's commands then fail too
     await engine.startContainer(this.#id).catch((error: unknown) => {
       input.destroy();
       throw error;
@@ -127,10 +128,10 @@ export abstract class ToolContainer {
         Init: false,
         LogConfig: { Type: 'none', Config: {} },
         Memory: limits.restic_memory_bytes,
-        // The tasks of the node come first.
+        // The node's tasks have priority for CPU and memory.
         CpuShares: 256,
         OomScoreAdj: 500,
-        // With SELinux, a volume may have the label of one container.
+        // Disable SELinux labeling, since a volume may carry the private label of another container.
         SecurityOpt: ['no-new-privileges=true', 'label=disable'],
         ...HostConfig,
       },

@@ -1,4 +1,7 @@
-/** Runs the commands that lock a repository, and removes the locks of dead runs that are in their way. */
+/**
+ * Runs restic commands that lock a repository, and removes blocking locks that dead runs have left. A "run" is one
+ * restic container of the cluster.
+ */
 import { sleep } from '../../lib/clock.js';
 import { hasCode, swarmError, type SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -8,12 +11,12 @@ import { planLocks, type Lock, type LockPlan } from './locks.js';
 import { Restic } from './restic.js';
 
 const ID = /^[\da-f]{64}$/;
-/** Removals after which a repository that is still locked stays so. */
+/** How often locks are cleared before giving up on a repository that is still locked. */
 const REMOVALS_MAX = 3;
 
 /**
- * Repeats `work` after it has met a lock that can go. Throws REPOSITORY_LOCKED. Work that needs the repository alone
- * only tidies up, and does not wait for another run: the next backup does it.
+ * Runs `work`, and retries it after clearing a lock that blocked it. Throws REPOSITORY_LOCKED. Exclusive work does not
+ * wait for a live run, since it is only cleanup that the next backup repeats.
  */
 export async function pastLocks<Result>(
   restic: Restic,
@@ -49,15 +52,15 @@ async function look(restic: Restic, exclusive: boolean): Promise<LockPlan> {
   const locks: Lock[] = [];
   for (const id of (await restic.run(['list', 'locks', '--no-lock'])).lines.filter((line) => ID.test(line))) {
     const lock = await restic.json<Lock>(['cat', 'lock', id, '--no-lock']).catch((error: unknown) => {
-      if (!hasCode(error, 'RESTIC_FAILED')) throw error; // otherwise its owner has just removed it
+      if (!hasCode(error, 'RESTIC_FAILED')) throw error; // otherwise the lock was just released
     });
     if (lock) locks.push(lock);
   }
-  // After the locks, so that a run that begins in between is not taken for dead.
+  // List the containers after the locks, so that a run that starts in between is not mistaken for dead.
   const containers = await engine.listContainers({ [BACKUP_LABEL]: nodeId });
   return planLocks(locks, {
     nodeId,
-    // No restic runs in this container now, so a lock with its name is left from an earlier command.
+    // No restic is running in our own container now, so a lock with its name is left over from an earlier command.
     running: new Set(containers.map(({ name }) => name).filter((name) => name !== restic.container.name)),
     now: clock.now(),
     exclusive,
@@ -65,9 +68,9 @@ async function look(restic: Restic, exclusive: boolean): Promise<LockPlan> {
 }
 
 /**
- * restic cannot remove one lock. But `unlock` removes those with its own host name whose process is gone, so it runs
- * under the name of the dead run. If it happens to get that run's process id, it finds itself. The second time it has
- * a higher one.
+ * restic cannot remove a specific lock. But `unlock` removes the locks that have its own host name and whose process is
+ * gone, so it runs with the host name of the dead run. If it happens to get the dead run's process id, it takes that
+ * run for alive. So it runs a second time, with a higher process id.
  */
 function unlockAs({ container: { deps, target, signal }, folder }: Restic, hostname: string): Promise<void> {
   return ResticContainer.use(deps, { target, signal, hostname }, async (container) => {

@@ -1,4 +1,7 @@
-/** Lets a snapshot count, removes old ones, and looks for damage. */
+/**
+ * Maintains a restic repository: confirms a snapshot so that it counts as a backup, applies the retention policy, and
+ * checks for damage.
+ */
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { RequestOf, ResultOf } from '../../model/volume/calls/calls.js';
@@ -16,7 +19,7 @@ import {
 import { pastLocks } from './unlock.js';
 
 const ALONE = { exclusive: true };
-/** Snapshots that one backup removes. Their ids must fit into a command line. */
+/** The maximum number of snapshots that one backup removes. Their ids must fit into a command line. */
 const REMOVALS_MAX = 1000;
 
 export async function confirmBackup(
@@ -26,7 +29,7 @@ export async function confirmBackup(
   const host = suspect ? SUSPECT : CONFIRMED;
   const rewrite = () => restic.run(['rewrite', '--new-host', host, '--', snapshot]);
   const { detail } = await pastLocks(restic, { exclusive: false }, rewrite);
-  // The backup counts already, so a failure of its retention is only a warning.
+  // The backup is already confirmed, so a failure to apply the retention policy is only a warning.
   const { snapshots, expired, unplanned } = await restic.planRetention(keepOptions(keep)).then(
     (plan) => ({ ...plan, unplanned: '' }),
     async (error: unknown) => ({ snapshots: await restic.snapshots(), expired: [], unplanned: messageOf(error) }),
@@ -53,7 +56,7 @@ interface Retention {
   newest: string;
 }
 
-/** Returns what restic has complained about, or "". */
+/** Also removes unconfirmed snapshots. Returns restic's error output, or "". */
 async function removeOld(restic: Restic, snapshots: Snapshot[], { expired, newest }: Retention): Promise<string> {
   const spared = chainStarts(backupsIn(snapshots), new Set(expired.map(({ id }) => id)));
   const old = expired.filter(({ id }) => !spared.includes(id));
@@ -64,7 +67,10 @@ async function removeOld(restic: Restic, snapshots: Snapshot[], { expired, newes
   return (await pastLocks(restic, ALONE, () => restic.run(['forget', '--json', ...ids.slice(0, REMOVALS_MAX)]))).detail;
 }
 
-/** Prunes only a sound repository: in a damaged one, data that seems unused may be what a repair needs. */
+/**
+ * Checks the repository, and prunes it only if it is intact: in a damaged repository, data that seems unused may be
+ * needed for a repair.
+ */
 export async function checkRepository(restic: Restic, whole: boolean): Promise<ResultOf<'backup-check'>> {
   const args = ['check', '--json', whole ? '--read-data' : `--read-data-subset=${await bytesToRead(restic)}B`];
   // Other failures, such as a lost connection, say nothing about the data.
@@ -81,7 +87,7 @@ async function bytesToRead(restic: Restic): Promise<number> {
     restic.knownSnapshots ??
     (await restic.snapshots().catch((error: unknown) => {
       if (!hasCode(error, 'RESTIC_FAILED')) throw error;
-      return []; // the check names the damage
+      return []; // `restic check` will report the damage
     }));
   return Math.max(limits.restic_check_bytes_min, Math.ceil((backupsIn(snapshots).at(-1)?.bytes ?? 0) / 10));
 }

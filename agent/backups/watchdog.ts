@@ -1,8 +1,8 @@
-/** Tells a command that hangs from one that takes hours. */
+/** Detects a stalled restic command, without limiting how long a command that makes progress may take. */
 import type { Cancel, Clock, Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 
-/** Looks in a row that must find no progress. */
+/** The number of consecutive checks without progress after which a command counts as stalled. */
 const LOOKS = 4;
 
 export interface WatchdogOptions {
@@ -33,7 +33,10 @@ export class Watchdog {
   hear(): void {
     this.#hasNews = true;
   }
-  /** Call this while the command waits for something else than its target, and the result when that is over. */
+  /**
+   * Call this when the command starts to wait for something other than the backup target. Call the returned function
+   * when the wait is over.
+   */
   excuse(): Cancel {
     this.#waits++;
     return () => {
@@ -65,7 +68,7 @@ export class Watchdog {
     const before = this.#bytesRead;
     const now = await this.#options.bytesRead().catch(() => NaN);
     this.#bytesRead = now;
-    // Where the system does not tell, only the time limit of the whole backup applies.
+    // If the system does not report the bytes read, assume progress. Then only the timeout of the whole backup applies.
     return Number.isNaN(now) || (before !== undefined && now - before >= limits.restic_idle_bytes);
   }
 }

@@ -1,8 +1,8 @@
 /**
- * The files of tasks, in a folder that is in memory. Each task with files has a folder of its own.
+ * Stores the secret and config files of tasks on a tmpfs, with one subfolder for each task that has files.
  *
  * Owns: the folder and everything below it. Never: writes before the folder is known to be a tmpfs, keeps the files of
- * a task that has ended, or reveals the content of a file. Throws SECRETS_UNAVAILABLE for every failure.
+ * a terminated task, or reveals the content of a file. Throws SECRETS_UNAVAILABLE for every failure.
  */
 import { chmod, chown, mkdir, readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -19,9 +19,9 @@ export type TaskFiles = Pick<TaskFolder, 'sweep' | 'has' | 'write' | 'release' |
 export class TaskFolder {
   readonly #path: string;
   readonly #tmpfs: Tmpfs;
-  /** Bytes by task. */
+  /** The total size of each task's files in bytes, by task id. */
   readonly #sizes = new Map<string, number>();
-  /** One check at a time: two concurrent ones could both mount a tmpfs. */
+  /** Serializes the tmpfs checks: two concurrent checks could both mount a tmpfs. */
   readonly #ensuring = new Mutex();
 
   constructor(options: { path: string; tmpfs?: Tmpfs }) {
@@ -29,7 +29,7 @@ export class TaskFolder {
     this.#tmpfs = options.tmpfs ?? systemTmpfs;
   }
 
-  /** Removes the files of all other tasks. Keeps those of these tasks, because their containers may use them. */
+  /** Removes the files of all tasks except `taskIds`, whose containers may still use their files. */
   sweep(taskIds: ReadonlySet<string>): Promise<void> {
     return explained(async () => {
       for (const name of await namesIn(this.#path)) {
@@ -59,7 +59,7 @@ export class TaskFolder {
     });
   }
 
-  /** Removes the files of a task that has ended. */
+  /** Removes the files of a terminated task. */
   release(taskId: string): Promise<void> {
     return explained(() => this.#remove(taskId));
   }

@@ -1,4 +1,7 @@
-/** Computes the files that a task's container gets in addition to those of its image. Pure. */
+/**
+ * Computes the secret and config files that a task's container gets, with their templates expanded and stored variables
+ * filled in. Pure.
+ */
 import { posix } from 'node:path';
 import { swarmError } from '../../lib/errors.js';
 import { expandPayload, type PayloadFunctions, type TemplateContext } from '../../model/template/template.js';
@@ -7,7 +10,7 @@ import type { Config, ContainerSpec, FileTarget, Secret } from '../../proto/type
 import { variableValuesOf, type VariableValues } from './variables.js';
 
 export interface TaskFile {
-  /** Path below the task's folder, such as "secrets/0". The target cannot be a file name. */
+  /** Path below the task's folder, such as "secrets/0". `target` is not used here, since it is no valid file name. */
   path: string;
   /** Absolute path in the container. */
   target: string;
@@ -34,8 +37,8 @@ interface Known {
 }
 
 /**
- * `containerRoot`: the user on this host that is root in the engine's containers. The ids of other users are relative
- * to it. Throws DEPENDENCY_MISSING and INVALID_TEMPLATE. Neither reveals the content of a file.
+ * `containerRoot` is the user on this host that is root in the engine's containers. The ids of other users are relative
+ * to it. Throws DEPENDENCY_MISSING and INVALID_TEMPLATE. Neither error reveals the content of a file.
  */
 export function taskFiles(
   spec: ContainerSpec,
@@ -78,11 +81,12 @@ function placed(file: FileTarget, path: string, folder: string, data: Buffer): T
 }
 
 /**
- * Functions for templates in payloads. As in Docker, these refer to other secrets and configs of the task by their file
- * names, and get their stored data without expansion.
+ * Returns the functions that templates in secrets and configs can call. As in Docker, they refer to other secrets and
+ * configs of the task by their file names, and return the stored data without expanding its templates.
  */
 function payloadFunctions(spec: ContainerSpec, known: Known, values: VariableValues): PayloadFunctions {
-  // The template's result is filled in too, so a value that looks like a placeholder must wait for that.
+  // Placeholders are filled in again in the template's result. So a value that itself looks like a placeholder is left
+  // for that later pass, or it would be substituted twice.
   const fill = (text: string): string =>
     fillPlaceholders(text, (name) =>
       placeholdersIn(values.get(name) ?? '').length > 0 ? undefined : values.get(name),

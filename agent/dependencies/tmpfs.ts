@@ -1,4 +1,4 @@
-/** Mounts folders whose files are in memory. */
+/** Mounts and unmounts a tmpfs, so that the files in a folder stay in memory. */
 import { execFile } from 'node:child_process';
 import { rmdir, stat, statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';

@@ -1,4 +1,7 @@
-/** Fills in the stored variables of a task, and takes them out of what comes back. Pure. */
+/**
+ * Fills a task's stored variables (values that the cluster keeps for a stack) into its container spec. Also redacts the
+ * sealed (secret) values from text that comes back from the container or the engine. Pure.
+ */
 import { swarmError } from '../../lib/errors.js';
 import { PLAIN_VARIABLE_LABEL, SEALED_COMMAND_LABEL, SEALED_ENV_LABEL } from '../../model/labels.js';
 import { commandWordsOf, fillPlaceholders } from '../../model/variables/placeholders.js';
@@ -19,7 +22,10 @@ export function variableValuesOf({ variables }: ContainerSpec, known: Pick<Depen
   );
 }
 
-/** Call this after the templates are expanded, since a value may have braces. The labels tell the Docker API what to hide. */
+/**
+ * Call this after the templates are expanded, since a value may contain braces. The added labels tell the Docker API
+ * which values to hide.
+ */
 export function withVariableValues(spec: ContainerSpec, values: VariableValues): ContainerSpec {
   if (values.size === 0) return spec;
   const { labels, env, command, args, healthcheck } = spec;
@@ -42,8 +48,9 @@ export function withVariableValues(spec: ContainerSpec, values: VariableValues):
 const WITHHELD = '(hidden, since it may quote a stored variable that the node does not have at the moment)';
 
 /**
- * The redactor keeps no value. The node lacks them between a restart and its first session, and after the task's end,
- * and then the whole text is withheld.
+ * Returns a function that redacts sealed values from a text. The function looks up the values on each call, and does
+ * not keep them. The node lacks the values between a restart and its first session, and after the task has terminated.
+ * Then the whole text is withheld.
  */
 export function createRedactor(spec: ContainerSpec, known: Pick<DependencyStore, 'secret'>): TextRedactor {
   const { variables, env, command, args, healthcheck } = spec;
@@ -59,7 +66,7 @@ export function createRedactor(spec: ContainerSpec, known: Pick<DependencyStore,
   };
 }
 
-/** For another container with the same environment. */
+/** Returns the labels that mark sealed values, for use on another container with the same environment. */
 export const sealingLabelsOf = (labels: Record<string, string>): Record<string, string> =>
   Object.fromEntries(
     Object.entries(labels).filter(([key]) => key === SEALED_ENV_LABEL || key === SEALED_COMMAND_LABEL),

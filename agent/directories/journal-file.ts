@@ -1,3 +1,4 @@
+/** Stores the write journal, which records which services have written to which directories on this node, as a file. */
 import { access, constants, open, readFile, rename, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileError, isMissingFile } from '../../lib/files.js';
@@ -6,8 +7,8 @@ import type { JournalStorage } from './write-journal.js';
 const FILE = 'swarm-writes.json';
 
 /**
- * Keeps the journal in the engine's data folder, so that it lasts as long as the volumes, whatever becomes of the node's
- * state. `stateDir` is for a daemon that cannot write there.
+ * Keeps the journal in the engine's data folder, so that it lasts as long as the volumes, even if the node's state is
+ * lost. `stateDir` is the fallback for a daemon that cannot write to that folder.
  */
 export function createJournalFile(engineFolder: string, stateDir: string): JournalStorage {
   const findPath = async (): Promise<string> => {

@@ -1,4 +1,8 @@
-/** Checks the rules of data directories just before a container starts, with what only this node knows. */
+/**
+ * Two checks that protect data directories, run just before a container starts because they need what only this node
+ * knows: no second database server may use the same directory, and no task may start on older data than its service has
+ * already written.
+ */
 import { swarmError } from '../../lib/errors.js';
 import { formatDirectory } from '../../model/directories/directory.js';
 import { describeOlderData, findOlderData } from '../../model/directories/older-data.js';
@@ -8,8 +12,9 @@ import type { Task, WriteRecord } from '../../proto/types.js';
 import type { Engine, RunningContainer } from '../engine/engine.js';
 
 /**
- * Throws DIRECTORY_IN_USE while a server of which the managers know nothing has the task's data directory: a container
- * of Docker Compose, or the task of a swarm whose state was lost. `isTask`: the container belongs to a task of this node.
+ * Throws DIRECTORY_IN_USE while a server that the managers do not know uses the task's data directory: a Docker Compose
+ * container, or a task of a swarm whose state was lost. `isTaskContainer` says whether a container belongs to a task of
+ * this node.
  */
 export async function checkNoForeignServer(
   task: Task,
@@ -36,7 +41,10 @@ function describeContainer({ name, image, words, env, mounts }: RunningContainer
   );
 }
 
-/** Throws OLDER_DATA for a task that was assigned without knowing the records, as by managers that were restored since. */
+/**
+ * Throws OLDER_DATA if this node's write records show that the service has newer data elsewhere. That happens if the
+ * managers assigned the task without knowing the records, e.g. after they were restored from a backup.
+ */
 export function checkNoNewerWrites(task: Task, records: readonly WriteRecord[]): void {
   if (task.run) return;
   const own = records.filter(({ service }) => service === task.service_name);

@@ -1,8 +1,10 @@
 /**
- * Remembers which services have run on this node with which writable directories. The node's description carries the
- * records to the managers, so restored managers and a new swarm know them too.
+ * Records which services have run on this node with which writable directories, so that the cluster can keep a service
+ * from silently going back to older data. The node's description carries the records to the managers, so restored
+ * managers and a new swarm know them too. A record's `epoch` is the service's data epoch, which rises when the service
+ * gets different directories.
  *
- * Never: keeps a task from running because its disk fails, or touches a directory.
+ * Never: keeps a task from running because the journal's disk fails, or touches a directory.
  */
 import { parseTime, rfc3339, type Cancel, type Clock } from '../../lib/clock.js';
 import { messageOf } from '../../lib/errors.js';
@@ -13,9 +15,9 @@ import { compareByTime, listWrites } from '../../model/directories/older-data.js
 import type { Task, TaskStatus, WriteRecord } from '../../proto/types.js';
 
 export interface JournalStorage {
-  /** Undefined: nothing was written yet. */
+  /** Returns undefined if nothing has been written yet. */
   read(): Promise<string | undefined>;
-  /** Replaces the text, whole or not at all. */
+  /** Replaces the text atomically. */
   write(text: string): Promise<void>;
 }
 
@@ -51,7 +53,7 @@ export class WriteJournal {
     this.#options = options;
   }
 
-  /** The most recent ones, as far as a description can have them. */
+  /** The most recent records, as many as fit into a node's description. */
   get records(): WriteRecord[] {
     let bytes = 0;
     return [...this.#records.values()]
@@ -60,14 +62,14 @@ export class WriteJournal {
       .filter((record) => (bytes += Buffer.byteLength(JSON.stringify(record))) <= limits.write_records_bytes_max);
   }
 
-  /** Call it whenever the engine has come up, and before any task starts. Never rejects. */
+  /** Call this whenever the engine has come up, and before any task starts. Never rejects. */
   async open(storage: JournalStorage | undefined): Promise<void> {
     if (storage && !this.#storage) await this.#load(storage);
     this.#storage = storage;
     await this.prune();
   }
 
-  /** Says whether the task's container runs at present, and is ready. Idempotent. */
+  /** Updates the records for a task. `isRunning` means that its container is running and ready. Idempotent. */
   noteTask(task: Task, status: TaskStatus, isRunning: boolean): void {
     if (task.run || task.spec.container_spec.mounts.length === 0 || this.#isClosed) return;
     const before = this.#running.get(task.id) ?? [];
@@ -89,11 +91,12 @@ export class WriteJournal {
       const record = this.#records.get(key);
       if (record) this.#records.set(key, { ...record, last_write, in_use: false });
     }
-    // A job may have thousands of short tasks, and each change of the description is a commit.
+    // Skip repeated writes of jobs: a job may have thousands of short tasks, and each change of the description is a
+    // raft commit.
     if (isNews || !isJob) this.#publish();
   }
 
-  /** Forgets the volumes that no longer exist, since their data cannot be missed. Never rejects. */
+  /** Drops the records of volumes that no longer exist, since there is no data left to protect. Never rejects. */
   async prune(): Promise<void> {
     const { hasVolume, log } = this.#options;
     const unused = [...this.#records].filter(([, record]) => isPrunable(record));
@@ -109,7 +112,7 @@ export class WriteJournal {
     this.#schedulePrune();
   }
 
-  /** Resolves when the disk has all records. */
+  /** Resolves when all records are on disk. */
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#cancelPrune?.();
@@ -140,7 +143,8 @@ export class WriteJournal {
     try {
       const text = await storage.read();
       for (const record of text === undefined ? [] : parseJournal(text)) {
-        // The last daemon was killed, so the task may have written until now.
+        // A record that is still in use means that the previous daemon was killed, so the task may have written until
+        // now.
         const last_write = record.in_use ? rfc3339(clock.now()) : record.last_write;
         this.#records.set(formatKey(record), { ...record, last_write, in_use: false });
       }
@@ -166,7 +170,7 @@ export class WriteJournal {
 
 const isPrunable = ({ volume, in_use }: WriteRecord): boolean => volume !== '' && !in_use;
 
-/** Managers refuse a description with an invalid record, so a damaged file must not get that far. */
+/** Validates each record, because managers reject a whole node description that contains an invalid record. */
 function parseJournal(text: string): WriteRecord[] {
   const { records } = JSON.parse(text) as { records: Partial<Record<keyof WriteRecord, unknown>>[] };
   return records.map(({ service, stack, target, volume, path, is_project_folder, epoch, last_write, in_use }) => {

@@ -1,7 +1,8 @@
 /**
- * Removes the images of `--build` that the cluster no longer needs.
+ * Removes images built with `--build` that the cluster no longer needs, after a grace period.
  *
- * Owns: when each built image last got attention. Never: removes an image that has any other name, or a container.
+ * Owns: the time at which each built image was first seen or last requested. Never: removes an image that also has
+ * another name, or removes a container.
  */
 import { removeImage, tagsOf, type NamedImage } from '../../engine/images/remove.js';
 import type { Clock, Millis } from '../../lib/clock.js';
@@ -25,7 +26,7 @@ export class BuiltImages {
   readonly #engine: ImageEngine;
   readonly #clock: Clock;
   readonly #log: Log;
-  /** By name: when it was first seen, or last asked about. Monotonic. */
+  /** By image name: when the image was first seen or last requested, on the monotonic clock. */
   readonly #noticed = new Map<string, Millis>();
   readonly #removals = new Set<Promise<boolean>>();
 
@@ -35,13 +36,19 @@ export class BuiltImages {
     this.#log = log;
   }
 
-  /** Await it before telling anybody that the node has the image. A deploy then relies on it, and does not send it. */
+  /**
+   * Restarts the image's grace period. Await this before reporting that the node has the image, since a deploy then
+   * relies on the image and does not upload it.
+   */
   async asked(name: string): Promise<void> {
     if (isBuilt(name)) this.#noticed.set(name, this.#clock.monotonic());
-    await Promise.allSettled(this.#removals); // it may be too late for this image
+    await Promise.allSettled(this.#removals); // this image may be being removed
   }
 
-  /** See the call `image-clean`. */
+  /**
+   * Removes the built images that are not `needed` and whose grace period is over. `again` is the time until the next
+   * grace period ends.
+   */
   async clean(needed: ReadonlySet<string>, signal: AbortSignal): Promise<{ again?: Millis }> {
     const present = new Set((await this.#engine.get<NamedImage[]>('/images/json')).flatMap(tagsOf).filter(isBuilt));
     for (const name of present) if (!this.#noticed.has(name)) this.#noticed.set(name, this.#clock.monotonic());
@@ -71,7 +78,10 @@ export class BuiltImages {
       this.#log.info({ images: tagsOf(image) }, 'removed a build that no task or kept revision needs');
   }
 
-  /** Returns the last image of each service that has no needed one here. Its layers make the next upload small. */
+  /**
+   * Returns the latest image of each service that has no needed image on this node. Keeping its layers makes the next
+   * upload small.
+   */
   #bases(present: ReadonlySet<string>, needed: ReadonlySet<string>): Set<string> {
     // Engines list the newest first, and the sort is stable.
     const oldestFirst = [...present].reverse().sort((a, b) => this.#wait(a, 0) - this.#wait(b, 0));

@@ -1,7 +1,8 @@
 /**
- * Adds to the readings of a meter what fills the disks.
+ * Wraps a usage meter, and adds to its readings a breakdown of what takes up the disks' space (the "fillers": logs,
+ * images, volumes and so on).
  *
- * Owns: the last results, since measuring may take minutes. Never: delays a sample for long, or fails it.
+ * Owns: the cached results, since measuring may take minutes. Never: delays a usage sample for long, or makes it fail.
  */
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -21,9 +22,9 @@ import { bytesIn, engineFillers, filler, largest, logFillers, type DiskUsageAnsw
 
 /** How long a sample waits for a measurement. After that, a later sample gets the result. */
 const WITHIN: Millis = 3_000;
-/** Between two measurements while nothing calls for one. */
+/** The interval between measurements while there is no sign of a problem. */
 const QUIET: Millis = 300_000;
-/** A measurement is repeated after this many times its duration at the earliest, so it keeps no disk busy. */
+/** A measurement is repeated no sooner than this multiple of its own duration, so that it does not keep a disk busy. */
 const REST = 20;
 
 export interface ContentsOptions {
@@ -35,7 +36,10 @@ export interface ContentsOptions {
   log: Log;
 }
 
-/** Names the agent's API version, because 1.53 drops the fields of /system/df that the meter reads. */
+/**
+ * Creates a client that pins the agent's API version, because API 1.53 drops the fields of /system/df that the meter
+ * reads.
+ */
 export function meterClient(addr: string, guard?: EngineGuard): EngineClient {
   const options = { guard, timeout: limits.engine_act_ms, keepAlive: false };
   return new EngineClient(addr, { ...options, version: VersionChoice.forTasks(new EngineClient(addr, options)) });
@@ -91,7 +95,7 @@ export class ContentsMeter implements Meter {
     return { known: [...(logs ?? []), ...(usage ?? [])], isWhole: logs !== undefined && usage !== undefined };
   }
 
-  /** A log counts as unlimited only if it is large, and its task runs. */
+  /** A log is flagged as unlimited only if it is also large and its task is running. */
   async #containerLogs(root: string, { total }: DiskFill): Promise<DiskFiller[]> {
     const { engine } = this.#options;
     const logs = await containerLogs(engine, root);
@@ -111,7 +115,7 @@ export class ContentsMeter implements Meter {
 
 interface Contents {
   known: DiskFiller[];
-  /** Whether all was measured that we can measure. Only then does the rest belong to others. */
+  /** Whether everything measurable was measured. Only then is the remaining used space attributed to other files. */
   isWhole: boolean;
 }
 
@@ -130,9 +134,9 @@ async function isOneDisk({ engine, state }: Folders): Promise<boolean> {
   return engine !== undefined && (await deviceOf(engine)) === (await deviceOf(state));
 }
 
-/** Something that is measured again and again, but never twice at once. */
+/** A measurement whose result is cached. It is repeated on demand, but never runs twice at once. */
 class Measurement {
-  /** Undefined: there is no result yet, or the last attempt has failed. */
+  /** Undefined if there is no result yet, or the last attempt failed. */
   last: DiskFiller[] | undefined;
   readonly #options: Pick<ContentsOptions, 'clock' | 'log'>;
   #isRunning = false;
@@ -143,7 +147,7 @@ class Measurement {
     this.#options = options;
   }
 
-  /** Measures again if the last result is older than `maxAge`. Returns the latest one. */
+  /** Measures again if the cached result is older than `maxAge`. Returns the latest result. */
   async of(maxAge: Millis, measure: () => Promise<DiskFiller[]>): Promise<DiskFiller[] | undefined> {
     const { clock } = this.#options;
     const isDue = clock.monotonic() - this.#endedAt >= Math.max(maxAge, REST * this.#took);

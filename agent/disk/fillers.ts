@@ -1,4 +1,7 @@
-/** Turns what was measured into a list of what fills a disk. Pure. */
+/**
+ * Turns measured sizes into a list of "fillers": the things that take up a disk's space, such as logs, images and
+ * volumes. Pure.
+ */
 import { taskOf, type ContainerLog } from '../../engine/log-files.js';
 import type { ListedContainer } from '../../engine/own-containers.js';
 import { groupBy } from '../../lib/group-by.js';
@@ -27,7 +30,10 @@ export const filler = (kind: FillerKind, bytes: number, more: Partial<DiskFiller
 
 export const bytesIn = (all: readonly { bytes: number }[]): number => total(all, ({ bytes }) => bytes);
 
-/** The ended tasks of a slot count with the running one, since a release leaves their logs. `unlimited`: ids. */
+/**
+ * Groups logs by slot, so that a slot's terminated tasks count together with its running task, since an update leaves
+ * their logs behind. `unlimitedIds` are the containers whose logs have no size limit.
+ */
 export function logFillers(logs: readonly ContainerLog[], unlimited: ReadonlySet<string>): DiskFiller[] {
   return [...groupBy(logs, ({ task }) => task?.slot).values()].map((ofSlot) => {
     const task = ofSlot[0]?.task;
@@ -56,7 +62,10 @@ export function engineFillers(usage: DiskUsageAnswer): DiskFiller[] {
   ];
 }
 
-/** Returns those that are worth a word, the largest first. */
+/**
+ * Returns the fillers that are worth reporting, largest first: unlimited logs, and everything that takes at least 2% of
+ * the used space.
+ */
 export const largest = (fillers: readonly DiskFiller[], used: number): DiskFiller[] =>
   fillers
     .filter(({ bytes, is_unlimited }) => is_unlimited || bytes >= used / 50)

@@ -1,6 +1,6 @@
 /**
- * Removes unused images, as an engine's prune does, except those that are named. An engine spares only the images of
- * containers, and cannot create any on a full disk.
+ * Removes unused images like the engine's own prune, but spares the images that the request names. The engine's prune
+ * spares only images that containers use, and on a full disk no container can be created to protect an image.
  */
 import { filters, type Filters } from '../../engine/http/query.js';
 import { removeImage, tagsOf, type NamedImage } from '../../engine/images/remove.js';
@@ -14,7 +14,7 @@ import { unusedImages, type ImageEngine, type ListedImage } from './unused-image
 const unfit = (field: string, value: string, expected: string): Error =>
   swarmError('REQUEST_UNFIT', { field, value, expected });
 
-/** Returns whether the filters of a prune select an image. Throws REQUEST_UNFIT. */
+/** Returns a predicate that says whether the prune's filters select an image. Throws REQUEST_UNFIT. */
 export function selector(given: Filters, now: Millis): (image: ListedImage) => boolean {
   const { dangling, until, label, 'label!': without, ...others } = given;
   const [unknown] = Object.keys(others);
@@ -39,7 +39,7 @@ export function selector(given: Filters, now: Millis): (image: ListedImage) => b
   };
 }
 
-/** `query`: `filters` as in the Docker API, and `keep` for each name or id that stays. */
+/** `query` has `filters` as in the Docker API, and a `keep` parameter for each name or id to spare. */
 export async function pruneImages(
   engine: ImageEngine,
   query: URLSearchParams,
@@ -60,7 +60,7 @@ export async function pruneImages(
   };
 }
 
-/** Any refusal but "no such image" ends the prune, which would otherwise remove an image that must stay. */
+/** Any error except "no such image" aborts the prune, which could otherwise remove an image that must be kept. */
 async function idOf(engine: ImageEngine, name: string): Promise<string | undefined> {
   const { status, bytes } = await engine.ask('GET', `/images/${encodeURIComponent(name)}/json`);
   if (status === 200) return (JSON.parse(bytes.toString()) as NamedImage).Id;
@@ -68,7 +68,10 @@ async function idOf(engine: ImageEngine, name: string): Promise<string | undefin
   throw swarmError('ENGINE_REFUSED', { action: `inspecting image ${name}`, detail: bytes.toString() });
 }
 
-/** Counts shared layers once. Undefined: it takes too long, since engines before 23 also measure all volumes. */
+/**
+ * Returns the size of all image layers, counting shared layers once. Returns undefined on a timeout, which can happen
+ * because engines before 23 also measure all volumes.
+ */
 async function layersSize(engine: ImageEngine): Promise<number | undefined> {
   const signal = AbortSignal.timeout(limits.image_inspect_ms);
   const options = { signal, asked: NEWEST_FOR_TASKS }; // API 1.53 drops LayersSize

@@ -1,9 +1,10 @@
 /**
- * Removes images of earlier versions when the engine's disk is nearly full, because a full disk stops every update.
+ * Garbage-collects the images of earlier versions when the engine's disk is nearly full, because a full disk stops
+ * every update.
  *
- * Watches: the free space, and pulls that fail for lack of it.
- * Never: removes an image that has a tag, because a user may have built or named it, nor one that a container uses.
- * That includes containers that have ended, so that a rollback finds its image.
+ * Watches: the free space, and pulls that fail for lack of space.
+ * Never: removes an image that has a tag, because a user may have built or named it, or an image that a container uses.
+ * That includes exited containers, so that a rollback finds its image.
  */
 import { pause, type Clock, type Millis } from '../../lib/clock.js';
 import { isDiskFull, type DiskSpace } from '../../lib/disk.js';
@@ -22,9 +23,9 @@ const UNPACKED = 4;
 
 export interface RoomOptions {
   engine: Pick<Engine, 'untaggedImages' | 'removeImage' | 'pullImage'>;
-  /** Returns the space on the disk that contains a folder. Undefined: no images are removed. */
+  /** Returns the space on the disk that contains a folder. If undefined, no images are removed. */
   disk?: (folder: string) => DiskSpace;
-  /** Whether a task of this node uses the image. Its container may not exist yet. */
+  /** Whether a task of this node uses the image. The task's container may not exist yet. */
   isNeeded: (digest: string) => boolean;
   clock: Clock;
   log: Log;
@@ -49,7 +50,10 @@ export class RoomForImages {
     this.#options = options;
   }
 
-  /** The first call runs until `signal` is aborted. Later ones only change the folder of the engine's images. */
+  /**
+   * Checks the free space periodically. The first call runs until `signal` is aborted. Later calls only update the
+   * folder of the engine's images.
+   */
   async watch(folder: string, signal: AbortSignal): Promise<void> {
     const { disk, clock } = this.#options;
     if (!disk) return;
@@ -62,7 +66,10 @@ export class RoomForImages {
     }
   }
 
-  /** Nobody knows how much room an image takes before it is pulled. So each further try gets at least twice as much. */
+  /**
+   * Pulls an image, and frees space and retries while the disk is full. The size of an image is unknown before the
+   * pull, so each retry aims for at least twice as much free space.
+   */
   async pullImage(...pull: Parameters<Engine['pullImage']>): Promise<void> {
     for (;;) {
       const before = this.#removals;
@@ -76,7 +83,7 @@ export class RoomForImages {
     }
   }
 
-  /** `goalOf`: returns the bytes that should be free. */
+  /** `computeGoal` returns the number of bytes that should be free. */
   async #free(goalOf: (space: DiskSpace) => number, signal?: AbortSignal): Promise<void> {
     const space = this.#space;
     if (!space) return;
@@ -102,7 +109,7 @@ export class RoomForImages {
         this.#removals++;
       } catch (error) {
         if (!hasCode(error, 'ENGINE_REFUSED')) throw error;
-        refusal = error; // this image is refused; others may be removable
+        refusal = error; // other images may still be removable
       }
     }
     if (removed.length > 0) log.info({ removed }, 'the disk was nearly full: images of earlier versions are removed');

@@ -1,4 +1,4 @@
-/** Finds the images that no container has. */
+/** Finds the images that no container uses. */
 import type { EngineClient } from '../../engine/client.js';
 import type { NamedImage } from '../../engine/images/remove.js';
 import { isOwn, type ListedContainer } from '../../engine/own-containers.js';
@@ -13,10 +13,16 @@ export interface ListedImage extends NamedImage {
   Labels: Record<string, string> | null;
 }
 
-/** Versions before 0.10.0 held images by such containers during a prune. A crash may have left some. */
+/**
+ * Versions before 0.10.0 protected images during a prune by creating containers with this label. A crash may have left
+ * some behind.
+ */
 const PIN_LABEL = 'com.docker.swarm.spares-image';
 
-/** The newest comes first, since an image cannot be removed before those that were built from it. */
+/**
+ * Returns the newest image first, since an image cannot be removed before the images that were built from it. Also
+ * removes leftover containers with PIN_LABEL.
+ */
 export async function unusedImages(engine: ImageEngine): Promise<ListedImage[]> {
   const images = await engine.get<ListedImage[]>('/images/json');
   const used = new Set<string>();

@@ -25,7 +25,10 @@ const someMount =
   (spec: ContainerSpec): boolean =>
     spec.mounts.some((mount) => has(mount) === true);
 
-/** The agent itself provides those within the volumes of a project. */
+/**
+ * Whether a mount needs the engine's support for volume subpaths. The agent itself implements subpaths in a project's
+ * volumes.
+ */
 const hasOwnSubpath = ({ mounts, project_mounts }: ContainerSpec): boolean =>
   mounts.some(
     ({ source, volume_options }) => volume_options?.subpath && !project_mounts.some(({ volume }) => volume === source),

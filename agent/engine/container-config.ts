@@ -33,7 +33,7 @@ export interface HostPart {
   networking?: TaskNetworking;
 }
 
-/** `task`: with expanded templates. */
+/** The task's templates must already be expanded. */
 export function containerConfig(task: Task, host: HostPart): ContainerConfig {
   const { container_spec: spec, log_driver: logDriver } = task.spec;
   const { nodeId, files, selinux, apiVersion, cpus } = host;
@@ -62,7 +62,7 @@ export function containerConfig(task: Task, host: HostPart): ContainerConfig {
     ...(spec.domainname !== '' && { Domainname: spec.domainname }),
     Tty: spec.tty,
     OpenStdin: spec.open_stdin,
-    ...(task.run && { StdinOnce: true }), // the end of the user's input reaches the program
+    ...(task.run && { StdinOnce: true }), // so that the program sees the end of input
     ExposedPorts: Object.fromEntries(hostPorts.map((port) => [portKey(port), {}])),
     ...(spec.stop_signal !== '' && { StopSignal: spec.stop_signal }),
     // Whole seconds, because the engine supports nothing finer. Rounded up, because the period must not get shorter.
@@ -95,7 +95,7 @@ const entrypointOf = ({ command, args }: ContainerSpec): string[] =>
 
 const portKey = (port: PortConfig): string => `${port.target_port}/${port.protocol}`;
 
-/** One target may be published more than once. */
+/** One target port may be published more than once. */
 function portBindings(ports: readonly PortConfig[]): Docker.PortMap {
   const bindings: Record<string, Docker.PortBinding[]> = {};
   for (const port of ports) {
@@ -107,14 +107,15 @@ function portBindings(ports: readonly PortConfig[]): Docker.PortMap {
 }
 
 /**
- * Returns the container's name servers. If the agent's server is one of them, it knows the names in the networks. The
- * agent has then decided who asks the servers of the spec (network/dns/upstreams.ts).
+ * Returns the container's DNS settings. `nameservers` may include the agent's own name server, which resolves the names
+ * in the task's networks. In that case the agent has already decided how the name servers of the spec are queried
+ * (network/dns/upstreams.ts).
  */
 function names({ dns_config: dns }: Task['spec']['container_spec'], { nameservers }: TaskNetworking) {
   if (nameservers.length === 0) {
     return { Dns: dns?.nameservers ?? [], DnsOptions: dns?.options ?? [], DnsSearch: dns?.search ?? [] };
   }
-  // With "ndots", an engine does not forward names without a dot, and names of services have none.
+  // With "ndots", an engine does not forward names without a dot, and service names have no dot.
   const options = (dns?.options ?? []).filter((option) => !option.startsWith('ndots:'));
   return { Dns: [...nameservers], DnsOptions: options, DnsSearch: dns?.search ?? [] };
 }

@@ -1,9 +1,10 @@
 /**
- * Gives each new container limits for the size of its log and for its open files, unless its service or the engine has
- * them.
+ * Gives each new container limits for the size of its log and for its open files, unless its service or the engine
+ * already sets them.
  *
  * An engine does not report the `log-opts` and `default-ulimits` of its configuration, and options in a request would
- * override them. But it shows them in each container. So a container that never starts reveals them.
+ * override them. But it shows them when a container is inspected. So a probe container, which never starts, is created
+ * to reveal them.
  */
 import type { ContainerInspectInfo, HostConfig } from 'dockerode';
 import type { EngineClient } from '../../engine/client.js';
@@ -14,7 +15,10 @@ import { isNotFound } from './docker-errors.js';
 import type { ContainerConfig } from './engine.js';
 import type { OpenFilesCeiling } from './open-files.js';
 
-/** Returns what to ask for. An engine adds its own options only to containers that have its own driver. */
+/**
+ * Returns the log config to request, with a size limit if the log would otherwise be unlimited. An engine adds its
+ * default options only to containers that use its default driver.
+ */
 export function limitedLog(asked: LogConfig, ofEngine: LogConfig): LogConfig {
   const Type = asked.Type || ofEngine.Type;
   const result = { ...(Type === ofEngine.Type && ofEngine.Config), ...asked.Config };
@@ -30,7 +34,7 @@ export class DefaultLimits {
   readonly #ceiling: Pick<OpenFilesCeiling, 'read' | 'forget'> | undefined;
   #ofEngine: Promise<HostConfig> | undefined;
 
-  /** `ceiling`: undefined for an engine on another host. */
+  /** `ceiling` finds the highest possible limit of open files. It is undefined for an engine on another host. */
   constructor(
     engine: Pick<EngineClient, 'get' | 'post' | 'delete'>,
     ceiling?: Pick<OpenFilesCeiling, 'read' | 'forget'>,
@@ -39,12 +43,15 @@ export class DefaultLimits {
     this.#ceiling = ceiling;
   }
 
-  /** Fails as the creation of the container would, such as for a missing image. */
+  /**
+   * Returns the config with the default limits. Can fail like the creation of the container, e.g. if the image is
+   * missing.
+   */
   async apply(config: ContainerConfig): Promise<ContainerConfig> {
     return this.#limitOpenFiles(await this.#limitLog(config));
   }
 
-  /** Call it when the engine may have restarted. Only then do its options change. */
+  /** Drops the cached defaults. Call this when the engine may have restarted, since only then do its options change. */
   forget(): void {
     this.#ofEngine = undefined;
     this.#ceiling?.forget();
@@ -68,7 +75,7 @@ export class DefaultLimits {
 
   async #defaults(image: string): Promise<HostConfig> {
     while (this.#ofEngine) {
-      // The failure of another caller may be due to its image.
+      // If another caller's probe fails, probe again, since the cause may be that caller's image.
       const [probe] = await Promise.allSettled([this.#ofEngine]);
       if (probe.status === 'fulfilled') return probe.value;
     }
@@ -80,7 +87,7 @@ export class DefaultLimits {
   }
 
   async #probe(Image: string): Promise<HostConfig> {
-    await this.#removeProbe(); // of a daemon that has crashed
+    await this.#removeProbe(); // a crashed daemon may have left one
     const body = { Image, Cmd: ['none'], HostConfig: { NetworkMode: 'none' } };
     await this.#engine.post('/containers/create', { query: { name: LOG_PROBE }, body });
     const { HostConfig } = await this.#engine.get<ContainerInspectInfo>(`/containers/${LOG_PROBE}/json`);

@@ -1,4 +1,4 @@
-/** Converts errors of engine calls to rows of the error table. */
+/** Converts the errors of engine calls to SwarmErrors with error codes. */
 import { messageOf, swarmError, SwarmError } from '../../lib/errors.js';
 import { EngineFailure, EngineSilence } from '../../engine/client.js';
 
@@ -14,7 +14,7 @@ export interface CallContext {
 
 export function engineError(error: unknown, { addr, action, container, image }: CallContext): SwarmError {
   if (error instanceof SwarmError) return error;
-  // Without an HTTP status, there was no answer.
+  // An error without an HTTP status means that the engine did not respond.
   if (!(error instanceof EngineFailure) || isAway(error)) {
     const detail = error instanceof EngineSilence ? `${action}: ${error.message}` : messageOf(error);
     return swarmError('ENGINE_UNREACHABLE', { addr, detail }, { cause: error });
@@ -23,13 +23,14 @@ export function engineError(error: unknown, { addr, action, container, image }: 
   if (error.statusCode === 404 && image !== undefined && /no such image/i.test(detail)) {
     return swarmError('IMAGE_NOT_FOUND', { image, detail: 'it is not on this node' }, { cause: error });
   }
-  // containerd keeps the name of an image whose layers it lacks.
+  // containerd may keep the name of an image whose layers are missing.
   if (image !== undefined && /content digest \S+ not found/.test(detail)) return imageMissing(image, detail, error);
   // A 404 may also concern something that the container needs to start, such as a network or a folder in a volume.
   if (error.statusCode === 404 && container !== undefined && /no such container/i.test(detail)) {
     return swarmError('CONTAINER_NOT_FOUND', { id: container }, { cause: error });
   }
-  // This is about the container's address. For a host port in use, the system writes "address already in use".
+  // With a capital A, the message is about the container's address. For a host port in use, it is "address already in
+  // use".
   if (/Address already in use$/.test(detail)) return swarmError('ADDRESS_STILL_USED', { action }, { cause: error });
   const path = /bind source path does not exist: (.+)/.exec(detail)?.[1];
   if (path !== undefined) return swarmError('BIND_SOURCE_MISSING', { path }, { cause: error });
@@ -37,8 +38,9 @@ export function engineError(error: unknown, { addr, action, container, image }: 
 }
 
 /**
- * Whether the engine is starting or stopping, or its containerd is, as during an upgrade. Old engines then answer 500,
- * and the message ends with the kind of error. The containerd store reports an unavailable registry in the same ways.
+ * Whether the engine or its containerd is starting or stopping, as during an upgrade. Old engines then respond with
+ * 500, and the message ends with ": unavailable". The containerd image store reports an unavailable registry in the
+ * same ways, so that case is excluded.
  */
 const isAway = ({ statusCode, message }: EngineFailure): boolean =>
   !message.includes('error from registry: ') &&

@@ -1,4 +1,4 @@
-/** Converts the engine's answers to the types of engine.ts. All functions are pure. */
+/** Converts the Docker engine's API responses to the agent's own types (engine.ts). All functions are pure. */
 import { imagesFolder, type EngineStorage } from '../../engine/images/folder.js';
 import type { ContainerInfo, ContainerInspectInfo, HealthConfig, ImageInfo, NetworkInspectInfo } from 'dockerode';
 import { isOfTask } from '../../engine/own-containers.js';
@@ -111,8 +111,8 @@ export function readDistribution({ Descriptor, Platforms }: DistributionAnswer):
 }
 
 /**
- * `emptySince`: the engine's last start at which no container was running, by the host's clock. `apiMinor`: the newest
- * version of its API, such as 41.
+ * `coldStartAt` is the last time that the engine started with no container running, by the host's clock. `apiMinor` is
+ * the minor number of the engine's newest API version, such as 41.
  */
 export function readContainer(answer: ContainerInspectInfo, emptySince: Millis, apiMinor: number): Container {
   const { State: state, Config: config } = answer;
@@ -140,13 +140,15 @@ export function readContainer(answer: ContainerInspectInfo, emptySince: Millis, 
   };
 }
 
-/** The part of a container's configuration that describes its health check, with what it has from its image. */
+/**
+ * The part of a container's configuration that describes its health check, including what it inherits from its image.
+ */
 interface CheckAnswer {
   Shell?: string[] | null;
   Healthcheck?: HealthConfig | undefined;
 }
 
-/** The API of Engine 27. Engines 25 and 26 know the start interval, but not all apply its default. */
+/** The API version of Engine 27. Engines 25 and 26 know the start interval, but not all of them apply its default. */
 const DEFAULT_START_INTERVAL_SINCE = 46;
 
 /** The defaults are the engine's (Docker reference: "Dockerfile", HEALTHCHECK and SHELL). */
@@ -235,7 +237,10 @@ export function readNetwork(answer: NetworkInspectInfo): EngineNetwork {
   };
 }
 
-/** Returns the networks in which the container has an address. The answer to a list request has no aliases. */
+/**
+ * Returns an entry for each network in which the container has an address. The response to a list request has no
+ * aliases.
+ */
 export function readNetworkContainers({
   Id,
   Names,

@@ -63,7 +63,7 @@ import type { EngineUnit } from './unit.js';
 export interface EngineTimeouts {
   look: Millis;
   act: Millis;
-  /** Limit for a pull without progress. */
+  /** Timeout for a pull that makes no progress. */
   pull: Millis;
 }
 const TIMEOUTS: EngineTimeouts = {
@@ -76,12 +76,12 @@ export class DockerEngine implements Engine {
   readonly addr: string;
   readonly unit: EngineUnit | undefined;
   readonly #client: EngineClient;
-  /** The same engine, for calls that only read, and for those that change something within a limited time. */
+  /** Clients with timeouts: one for calls that only read, and one for calls that change something. */
   readonly #looking: EngineClient;
   readonly #acting: EngineClient;
   /**
-   * Opens a new connection for each call. An engine that shuts down refuses new connections, but still answers on open
-   * ones. Since it stops its containers, these answers would report them as failed.
+   * Opens a new connection for each call. An engine that is shutting down refuses new connections, but still responds
+   * on open ones. Since it is stopping its containers, those responses would report them as failed.
    */
   readonly #reconnecting: EngineClient;
   readonly #version: VersionChoice;
@@ -121,7 +121,10 @@ export class DockerEngine implements Engine {
     await this.#call({ action: 'pinging failed' }, () => this.#looking.get('/_ping'));
   }
 
-  /** The engine asks containerd for its version. It waits for one that hangs, and omits one that is not running. */
+  /**
+   * For GET /version, the engine asks containerd for its version. The request hangs if containerd hangs, and the
+   * response omits containerd if it is not running.
+   */
   async pingRuntime(): Promise<void> {
     const action = 'asking for the version of containerd failed';
     const { Components } = await this.#call({ action }, () => this.#looking.get<VersionAnswer>('/version'));
@@ -157,7 +160,7 @@ export class DockerEngine implements Engine {
       const stream = await this.#beginPull(image, request);
       for await (const line of jsonLines(this.#unlessSilent(stream, this.#pullSilence))) {
         const { errorDetail, error } = line as { errorDetail?: { message?: string }; error?: string };
-        const detail = errorDetail?.message ?? error; // Podman sends only the second; other engines have deprecated it
+        const detail = errorDetail?.message ?? error; // Podman sends only `error`; Docker deprecates it
         if (detail !== undefined) throw imageMissing(image, detail);
         onAnswer?.(); // engines send nothing before they have the manifest
       }
@@ -166,7 +169,7 @@ export class DockerEngine implements Engine {
     }
   }
 
-  /** An engine does not start its answer before the registry has answered, and has no timeout for that. */
+  /** An engine does not start its response before the registry has responded, and has no timeout for that. */
   async #beginPull(image: string, request: CallOptions): Promise<IncomingMessage> {
     const silence = new AbortController();
     const cancel = this.#clock.after(this.#pullSilence, () => silence.abort());
@@ -229,8 +232,8 @@ export class DockerEngine implements Engine {
     });
   }
   /**
-   * Engines do not report their start time. But each start recreates the default bridge, unless containers kept
-   * running.
+   * Returns when the engine last started with no container running, or 0 if unknown. Engines do not report their start
+   * time. But each start recreates the default bridge, unless containers kept running.
    */
   async #emptySince(): Promise<Millis> {
     try {
@@ -239,7 +242,7 @@ export class DockerEngine implements Engine {
       // if the host's clock was set back, every container would seem to have ended before the engine's start
       return since > this.#clock.now() ? 0 : since;
     } catch (error) {
-      if (isNotFound(error)) return 0; // it is configured without the default bridge
+      if (isNotFound(error)) return 0; // the engine has no default bridge
       throw error;
     }
   }
@@ -390,7 +393,7 @@ export class DockerEngine implements Engine {
     listener: (event: Event) => void,
     onEnd: (reason: Error) => void,
   ): Promise<Cancel> {
-    // The engine answers before it subscribes to its own events. `since` makes it repeat the events in between.
+    // The engine responds before it subscribes to its own events. `since` makes it replay the events in between.
     const since = Math.floor(this.#clock.now() / 1000);
     const context = { action: 'watching events failed' };
     const query = { since, filters };
@@ -442,7 +445,7 @@ export class DockerEngine implements Engine {
       return false;
     }
   }
-  /** Yields the stream's data, until there is none for too long. */
+  /** Yields the stream's data. Throws if no data arrives for `timeout`. */
   async *#unlessSilent(stream: IncomingMessage, timeout: Millis): AsyncGenerator<Buffer> {
     const give = (): Cancel =>
       this.#clock.after(timeout, () => {
@@ -467,7 +470,7 @@ export class DockerEngine implements Engine {
     this.#defaultLimits.forget();
     return known;
   }
-  /** If the engine refuses a request about a registry's image, the cause is the image. */
+  /** If the engine refuses a request about an image in a registry, reports that as IMAGE_NOT_FOUND. */
   #missingImage(error: unknown, context: { action: string; image: string }): SwarmError {
     const known = this.#error(error, context);
     if (known.code !== 'ENGINE_REFUSED') return known;

@@ -19,30 +19,30 @@ export interface EngineInfo {
   hostname: string;
   /** In the kernel's form: x86_64, aarch64. */
   architecture: string;
-  /** The architectures that its host emulates, as images name them. Undefined: not known. */
+  /** The architectures that the host can emulate, as images name them. Undefined if unknown. */
   emulated?: readonly string[] | undefined;
   os: string;
   cpus: number;
   memoryBytes: number;
   version: string;
-  /** Version of its Engine API, such as "1.41". */
+  /** Version of the Engine API, such as "1.41". */
   apiVersion: string;
-  /** Whether it confines containers by SELinux labels. */
+  /** Whether the engine confines containers by SELinux labels. */
   selinux: boolean;
-  /** Whether its containers keep running while it is stopped. */
+  /** Whether containers keep running while the engine is stopped. */
   liveRestore: boolean;
   /** Name of the runtime for containers that ask for none. */
   defaultRuntime: string;
   /**
-   * The tool for its firewall rules: "iptables" or "nftables", with "+firewalld" if that runs. Engines before 28
-   * support only the first.
+   * The tool for the engine's firewall rules: "iptables" or "nftables", with "+firewalld" if firewalld runs. Engines
+   * before 28 support only iptables.
    */
   firewall: string;
-  /** Its data folder on this host. */
+  /** The engine's data folder on this host. */
   rootDir: string;
-  /** The folder with its images, perhaps on another disk. */
+  /** The folder with the engine's images, which may be on another disk. */
   imagesDir: string;
-  /** It takes names without a registry to Docker Hub, and has neither a mirror nor a proxy. */
+  /** Whether the engine pulls names without a registry straight from Docker Hub, with neither a mirror nor a proxy. */
   reachesHubDirectly: boolean;
   /**
    * The user on this host that is root in the containers. Differs from root if the engine remaps users
@@ -51,7 +51,10 @@ export interface EngineInfo {
   containerRoot: { uid: number; gid: number };
   labels: Record<string, string>;
   plugins: { type: string; name: string }[];
-  /** Resources that the administrator configured (`node-generic-resources`): a number of a kind, or one with a name. */
+  /**
+   * Resources that the administrator configured (`node-generic-resources`): either a count of a kind, or a named
+   * resource.
+   */
   genericResources: ({ kind: string; name: string } | { kind: string; count: number })[];
 }
 
@@ -65,21 +68,23 @@ export interface Distribution {
 
 export type ContainerHealth = 'none' | 'starting' | 'healthy' | 'unhealthy';
 
-/** Docker reference: "Dockerfile", HEALTHCHECK. */
+/** The engine's default, from the Dockerfile reference (HEALTHCHECK). */
 export const DEFAULT_START_INTERVAL: Nanos = 5e9;
 
-/** A health check as the engine has stored it, with the settings of the image. */
+/** A health check as the engine has stored it, including the settings inherited from the image. */
 export interface ContainerCheck {
   command: string[];
   timeout: Nanos;
   startPeriod: Nanos;
-  /** 0 if the engine may apply none: before version 25, and before 27 unless one is written. */
+  /**
+   * 0 if the engine may not apply a start interval: always before version 25, and before 27 unless the check sets one.
+   */
   startInterval: Nanos;
 }
 
 export interface FailedCheck {
   exitCode: number;
-  /** All that the engine has kept of it. */
+  /** As much of the check's output as the engine has kept. */
   output: string;
 }
 
@@ -87,7 +92,7 @@ export interface ContainerPort {
   protocol: 'tcp' | 'udp' | 'sctp';
   targetPort: number;
   publishedPort: number;
-  /** The only address of the node at which the port is bound. "": all of them. */
+  /** The node's address to which the port is bound, or "" for all addresses. */
   hostIp: string;
 }
 
@@ -102,14 +107,14 @@ export interface Container {
   /** Whether the engine itself restarts the container when it ends, because someone used `docker update --restart`. */
   restarts: boolean;
   exitCode: number;
-  /** When it last ended, by the host's clock. 0: never. */
+  /** When the container last exited, by the host's clock. 0 if it never has. */
   endedAt: Millis;
-  /** Whether it ended before the last start of its engine, because the engine or the whole host was stopped. */
+  /** Whether the container exited before the engine's last start, because the engine or the whole host was stopped. */
   endedWithEngine: boolean;
   oomKilled: boolean;
-  /** Why the engine could not start or continue it. "" if there is no error. */
+  /** Why the engine could not start or resume the container. "" if there is no error. */
   error: string;
-  /** Only for a running container. The engine's answer for an ended one is unreliable. */
+  /** Only for a running container. The engine's value for an exited container is unreliable. */
   health: ContainerHealth;
   /** For an unhealthy container: how its last check failed. */
   failedCheck?: FailedCheck;
@@ -120,9 +125,9 @@ export interface Container {
   ports: ContainerPort[];
   /** IPv4 addresses in its networks. Only for a running container. */
   addresses: string[];
-  /** Name servers with which it was created, if it does not use those of the host. */
+  /** The name servers with which the container was created, unless it uses the host's. */
   nameservers?: string[];
-  /** The file to which the engine writes its lines, if the log driver has one. */
+  /** The file to which the engine writes the container's log, if the log driver uses a file. */
   logPath?: string;
   tty: boolean;
 }
@@ -134,7 +139,7 @@ export interface ContainerSummary {
   labels: Record<string, string>;
 }
 
-/** What a container runs, and on which directories. */
+/** A running container's program and mounts. */
 export interface RunningContainer {
   name: string;
   image: string;
@@ -165,17 +170,17 @@ export interface EngineNetworkConfig {
   subnets: EngineNetwork['subnets'];
 }
 
-/** Requested settings for a container's end in a network. */
+/** Requested settings for a container's endpoint in a network. */
 export interface EngineEndpoint {
   /** Without prefix lengths. At most one IPv4 and one IPv6 address. */
   addresses: string[];
-  /** Engines up to 27 may ignore it, and derive the same one from the IPv4 address. */
+  /** Engines up to 27 may ignore this field, and derive the same MAC address from the IPv4 address. */
   mac: string;
-  /** Options of the driver for this endpoint. Engines store unknown ones, and ignore them. */
+  /** Options of the driver for this endpoint. Engines store unknown options, and ignore them. */
   options: Record<string, string>;
 }
 
-/** A container's end in a network. */
+/** A container's endpoint in a network. */
 export interface NetworkEnd {
   /** The container's name. */
   name: string;
@@ -205,7 +210,10 @@ export interface NetworkEvent {
 
 /** A change of a labelled container. `inspectContainer` returns the details. */
 export interface EngineEvent {
-  /** `kill`: it was sent a signal, from any source. `oom`: an OOM kill in it. `update`: its settings have changed. */
+  /**
+   * `kill`: the container was sent a signal, from any source. `oom`: a process in it was OOM-killed. `update`: its
+   * settings have changed.
+   */
   kind: 'create' | 'start' | 'kill' | 'oom' | 'die' | 'health_status' | 'update' | 'destroy';
   containerId: string;
   /** The container's name, or "" if the engine does not report it. */
@@ -220,11 +228,11 @@ export interface EngineEvent {
 export interface Engine {
   /** Undefined if no init system is known to run the engine. */
   readonly unit?: EngineUnit | undefined;
-  /** Its address, for messages. */
+  /** The engine's address, for messages. */
   readonly addr: string;
   /** Resolves when the engine answers. Even a busy engine answers at once. */
   ping(): Promise<void>;
-  /** Resolves when the runtime behind the engine answers too. It starts no container. */
+  /** Resolves when the container runtime behind the engine answers too. Starts no container. */
   pingRuntime(): Promise<void>;
   info(): Promise<EngineInfo>;
   /**
@@ -234,20 +242,23 @@ export interface Engine {
   distribution(image: string, registryAuth: string): Promise<Distribution>;
   /**
    * Resolves when the image is on this node. Throws IMAGE_NOT_FOUND with the reason of the registry or of the engine.
-   * Calls `onAnswer` when the registry has sent the manifest. The layers follow.
+   * Calls `onManifest` when the registry has sent the manifest. The layers follow.
    */
   pullImage(image: string, registryAuth: string, onAnswer?: () => void): Promise<void>;
   /**
-   * Returns the names, with a digest, of pulled images without a tag: those of services, and those whose tag has moved
-   * to a newer image. The oldest comes first.
+   * Returns the names, with a digest, of pulled images without a tag, oldest first. These are the images of services,
+   * and images whose tag has moved to a newer image.
    */
   untaggedImages(): Promise<string[]>;
   /**
-   * Resolves to false if a container uses the image, even one that has ended. Throws ENGINE_REFUSED for any other
+   * Resolves to false if a container uses the image, even an exited container. Throws ENGINE_REFUSED for any other
    * reason, such as a broken disk.
    */
   removeImage(image: string): Promise<boolean>;
-  /** Pulls nothing, but throws IMAGE_NOT_FOUND if the image is not on this node. See default-limits.ts. */
+  /**
+   * Pulls nothing, but throws IMAGE_NOT_FOUND if the image is not on this node. Adds default limits for logs and open
+   * files (default-limits.ts).
+   */
   createContainer(config: ContainerConfig): Promise<Created>;
   /** Unpacks a tar archive at the root of the container's file system. */
   unpackInto(id: string, archive: Buffer): Promise<void>;
@@ -255,7 +266,10 @@ export interface Engine {
   startContainer(id: string): Promise<void>;
   /** `id`: id or name. */
   inspectContainer(id: string): Promise<Container>;
-  /** What it has used. One that does not run has no processor time. May take a second. */
+  /**
+   * Returns the container's cumulative resource usage. A container that is not running has no CPU time. May take a
+   * second.
+   */
   containerTotals(id: string): Promise<ContainerTotals>;
   /**
    * Sends the container's stop signal, waits for its grace period or the given one, then kills it. Resolves when it has
@@ -271,7 +285,10 @@ export interface Engine {
   removeContainer(id: string, how?: { keepVolumes: boolean }): Promise<void>;
   /** Returns containers in any state that have all of these labels. */
   listContainers(labels: Record<string, string>): Promise<ContainerSummary[]>;
-  /** Returns those that have a volume or a bind mount. `isWanted` selects them before the details are requested. */
+  /**
+   * Returns the running containers that have a volume or a bind mount. `filter` selects them before their details are
+   * requested.
+   */
   listRunningContainers(isWanted: (id: string) => boolean): Promise<RunningContainer[]>;
   /**
    * Calls `listener` for all further events of containers with these labels. Resolves when no more events can be
@@ -283,7 +300,10 @@ export interface Engine {
     onEnd: (reason: Error) => void,
   ): Promise<Cancel>;
   listNetworks(): Promise<EngineNetwork[]>;
-  /** Returns its id. Throws ENGINE_REFUSED if the name is in use, or a subnet overlaps with that of another network. */
+  /**
+   * Returns the network's id. Throws ENGINE_REFUSED if the name is in use, or a subnet overlaps with that of another
+   * network.
+   */
   createNetwork(config: EngineNetworkConfig): Promise<string>;
   /** Resolves even if the network does not exist. Throws ENGINE_REFUSED while a running container is in it. */
   removeNetwork(id: string): Promise<void>;
@@ -294,7 +314,7 @@ export interface Engine {
    */
   disconnectNetwork(networkId: string, containerId: string): Promise<void>;
   /**
-   * Returns the running containers in these networks, once per network. `isWanted` selects them before the details are
+   * Returns the running containers in these networks, once per network. `filter` selects them before the details are
    * requested, so it sees no aliases.
    */
   networkContainers(
@@ -302,8 +322,8 @@ export interface Engine {
     isWanted: (container: NetworkContainer) => boolean,
   ): Promise<NetworkContainer[]>;
   /**
-   * Returns undefined if the container is not in the network. Also works while it starts, when the engine answers no
-   * other request about it.
+   * Returns undefined if the container is not in the network. Also works while the container starts, when the engine
+   * answers no other request about it.
    */
   networkEnd(networkId: string, containerId: string): Promise<NetworkEnd | undefined>;
   /** Like `watchEvents`, for networks. */
@@ -318,6 +338,9 @@ export interface Engine {
 
 export interface Created {
   id: string;
-  /** What the engine changed or left out, such as a limit that its kernel cannot apply. It says this only once. */
+  /**
+   * What the engine changed or left out, such as a limit that its kernel cannot apply. The engine reports this only at
+   * creation.
+   */
   warnings: string[];
 }

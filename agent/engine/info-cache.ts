@@ -1,7 +1,7 @@
 /**
- * The engine's last facts, in a file that lasts until the host reboots. The engine asks containerd for some of them, so
- * it gives none while containerd hangs. A daemon that starts then could not describe its node, which would be down
- * although its containers serve.
+ * Caches the engine's info in a file that lasts until the host reboots. The engine asks containerd for a part of its
+ * info, so it returns nothing while containerd hangs. Without the cache, a daemon that starts at that time could not
+ * describe its node, and the node would be marked down although its containers are serving.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { Clock, Millis } from '../../lib/clock.js';
@@ -10,9 +10,12 @@ import { BUILD } from '../../lib/version.js';
 import { resolvesWithin } from '../../lib/within.js';
 import type { Engine, EngineInfo } from './engine.js';
 
-/** How long fresh facts are awaited from an engine that has answered a ping. */
+/** How long to wait for fresh info from an engine that has answered a ping. */
 const FRESH_TIMEOUT: Millis = 5_000;
-/** Another build may know other facts. The last line shows that the file is complete. */
+/**
+ * The file's last line. It shows that the file is complete, and that this build wrote it, since another build may store
+ * other fields.
+ */
 const TRAILER = `\n${BUILD}\n`;
 
 export class EngineInfoCache {
@@ -30,7 +33,7 @@ export class EngineInfoCache {
     );
   }
 
-  /** Returns fresh facts, or the last ones if the engine answers only pings. */
+  /** Returns fresh info, or the cached info if the engine answers only pings. */
   async get(engine: Pick<Engine, 'ping' | 'info'>): Promise<EngineInfo> {
     const fetch = async (): Promise<EngineInfo> => this.#save(await engine.info());
     if (!this.#text.endsWith(TRAILER)) return fetch();

@@ -1,28 +1,32 @@
 /**
- * Finds the highest limit of open files that the host's engine can give to a container. With a higher one, the container
- * would not start. No engine reports it, so it is read from the process of containerd, whose children start containers.
+ * Finds the highest open-files limit that the host's engine can give to a container. With a higher limit, the container
+ * would not start. No engine reports this ceiling, so it is read from containerd's process, whose children start the
+ * containers.
  */
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { trySystemCall } from '../../lib/system-errors.js';
 
 const CAP_SYS_RESOURCE = 1n << 24n;
-/** The kernel gives its first user namespace this number. Capabilities in others, as in LXC, raise no limit. */
+/**
+ * The kernel gives its initial user namespace this number. Capabilities in other user namespaces, as in LXC, cannot
+ * raise limits.
+ */
 const FIRST_USER_NAMESPACE = 'user:[4026531837]';
 
-/** A process may end at any moment. */
+/** Returns "" if the read fails, since a process may exit at any moment. */
 const readOrEmpty = (read: () => string): string => trySystemCall(read, () => '');
 
 export class OpenFilesCeiling {
   readonly #proc: string;
-  /** Those of containerd. */
+  /** The process ids of containerd. */
   #pids: string[] = [];
 
   constructor(proc = '/proc') {
     this.#proc = proc;
   }
 
-  /** Returns undefined if this host shows no Docker Engine, as with Podman. */
+  /** Returns undefined if no Docker Engine process is visible on this host, as with Podman. */
   read(): number | undefined {
     const isCurrent = this.#pids.length > 0 && this.#pids.every((pid) => this.#isProgram(pid, 'containerd'));
     if (!isCurrent) this.#pids = this.#findRuntimes();
@@ -30,7 +34,7 @@ export class OpenFilesCeiling {
     return Number.isFinite(ceiling) ? ceiling : undefined;
   }
 
-  /** Call it when the engine may have restarted. */
+  /** Drops the cached process ids. Call this when the engine may have restarted. */
   forget(): void {
     this.#pids = [];
   }
@@ -42,7 +46,7 @@ export class OpenFilesCeiling {
     );
     const pids = names.filter((name) => /^\d+$/.test(name));
     const find = (program: string): string[] =>
-      // A process in a container, such as another engine, has a second pid.
+      // Skip processes in containers, such as another engine. They have a second pid in NSpid.
       pids.filter((pid) => this.#isProgram(pid, program) && !/^NSpid:\s+\d+\s+\d/m.test(this.#readFile(pid, 'status')));
     return find('dockerd').length > 0 ? find('containerd') : [];
   }

@@ -1,6 +1,6 @@
 /**
- * The engine as the work for one container sees it: no text that it returns has a sealed value. Errors have got their
- * codes from the engine's own words before. The lines of `logs` pass unchanged.
+ * Wraps an engine for the work on one container, so that no text that it returns contains a sealed (secret) variable
+ * value. Errors have already been classified from the engine's original message. The lines of `logs` pass unchanged.
  */
 import { EngineFailure } from '../../engine/client.js';
 import { SwarmError } from '../../lib/errors.js';
@@ -8,13 +8,14 @@ import type { TextRedactor } from '../../model/variables/redact.js';
 import { isNameTaken } from './docker-errors.js';
 import type { Engine } from './engine.js';
 
-/** Redacts what an error quotes from the engine. The result has no cause, since logs print that too. */
+/** Redacts what an error quotes from the engine. The result has no `cause`, since logs would print the cause too. */
 export function redactEngineError(error: unknown, redact: TextRedactor): unknown {
   if (!(error instanceof SwarmError) || isNameTaken(error)) return error;
   const { code, message, cause } = error;
   const quotesEngine = code === 'ENGINE_REFUSED' || (code === 'ENGINE_UNREACHABLE' && cause instanceof EngineFailure);
   if (!quotesEngine) return error;
-  // Both begin with our own words, in which a placeholder would reveal its value.
+  // Both kinds of message begin with our own fixed text. Leave it unredacted, since a placeholder in known text would
+  // reveal the value.
   const start = message.indexOf(': ') + 2;
   return new SwarmError(code, message.slice(0, start) + redact(message.slice(start)));
 }

@@ -1,4 +1,4 @@
-/** Reads what the containers of an engine run, and on which directories. */
+/** Lists an engine's running containers that have mounts, each with its program and its mounts. */
 import type { ContainerInfo, ContainerInspectInfo } from 'dockerode';
 import type { EngineClient } from '../../engine/client.js';
 import type { RunningContainer } from './engine.js';

@@ -1,7 +1,7 @@
 /**
  * Detects an engine that answers pings but cannot start containers, as when containerd hangs. Like the kubelet's check
- * of the runtime status, it probes the runtime itself, so the fault appears and clears without any task. A start that
- * hangs is a second signal, for what the probe does not reach, such as runc.
+ * of the runtime status, it probes the runtime itself, so the fault appears and clears without any task. A container
+ * start that hangs is a second signal, which covers components that the probe does not reach, such as runc.
  */
 import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
 import type { Cancel, Clock, Millis } from '../../lib/clock.js';
@@ -13,8 +13,8 @@ import { afterListening } from '../pause.js';
 import type { Engine } from './engine.js';
 
 /**
- * The engine gives up the start of a health check after 30 s. The sum of these two is less, so a stall is known before
- * it has failed a check.
+ * The engine gives up starting a health check after 30 s. PROBE_PERIOD plus STALL_TIMEOUT is less than that, so a stall
+ * is detected before it has failed a health check.
  */
 const PROBE_PERIOD: Millis = 15_000;
 const STALL_TIMEOUT: Millis = 10_000;
@@ -81,7 +81,7 @@ export class RuntimeMonitor {
   #pendingStarts = 0;
   #isWatching = false;
   #isStalled = false;
-  /** Monotonic. */
+  /** On the monotonic clock. */
   #stallEndedAt: Millis = -Infinity;
 
   constructor(options: RuntimeMonitorOptions) {
@@ -95,7 +95,10 @@ export class RuntimeMonitor {
     return this.#startDeadline.isExpired ? [START_FAULT] : [];
   }
 
-  /** Probes until it is cancelled. Call it while the engine is up: the absence of the engine is not this fault. */
+  /**
+   * Probes periodically until cancelled. Call this only while the engine is up, since an unreachable engine is a
+   * different problem.
+   */
   watch(): Cancel {
     const run = async (): Promise<NextRun> => {
       await this.#probe();
@@ -112,8 +115,8 @@ export class RuntimeMonitor {
   }
 
   /**
-   * Whether the runtime answers now, and has not stalled within `duration`. Commands in containers go through the
-   * runtime, so otherwise the failure of a check says nothing about its container.
+   * Whether the runtime answers now, and has not stalled within `duration`. Health checks run through the runtime, so
+   * after a stall a failed check says nothing about its container.
    */
   async hasBeenResponsiveFor(duration: Millis): Promise<boolean> {
     const since = this.#options.clock.monotonic() - duration;
@@ -121,7 +124,10 @@ export class RuntimeMonitor {
     return !this.#isStalled && this.#stallEndedAt <= since;
   }
 
-  /** Awaits the engine's start of a container. Each start that succeeds shows that the engine is merely slow. */
+  /**
+   * Awaits the engine's start of a container, and reports a fault if starts hang. Each successful start resets the
+   * deadlines, since it shows that the engine is merely slow.
+   */
   async trackStart(spec: TaskSpec, start: Promise<void>): Promise<void> {
     const weight = dependsOnlyOnNode(spec) ? 1 : 0;
     this.#pendingStarts += weight;
@@ -137,7 +143,7 @@ export class RuntimeMonitor {
     }
   }
 
-  /** Resolves when the runtime has answered or counts as stalled. At most one request is open. */
+  /** Resolves when the runtime has answered or counts as stalled. At most one probe is in flight. */
   #probe(): Promise<void> {
     return (this.#pendingProbe ??= new Promise((resolve) => void this.#sendProbe(resolve)));
   }
@@ -172,8 +178,9 @@ export class RuntimeMonitor {
 }
 
 /**
- * A start may wait for the server of a mount or a log driver, or for a runtime of its own. That would happen on every
- * node, so one such task could make all of them unhealthy in turn.
+ * Whether a hanging start of this task can be blamed on the node. Other starts may wait for the server of a mount or a
+ * log driver, or for a custom runtime. That would happen on every node, so a single task could make all nodes unhealthy
+ * in turn.
  */
 function dependsOnlyOnNode({ container_spec: { mounts, runtime }, log_driver }: TaskSpec): boolean {
   return mounts.every(({ type }) => type === 'tmpfs') && runtime === '' && isLocalLogDriver(log_driver?.name ?? '');

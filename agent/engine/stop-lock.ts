@@ -1,9 +1,10 @@
 /**
  * Makes systemd wait before it stops or restarts a unit.
  *
- * The lock is a transient service that is part of the unit and ordered after it, so systemd stops it first. Its input
- * and output are a connection to this process. It reports its SIGTERM there, and ends only with that connection, so it
- * cannot outlive this process. A scope would be simpler, but systemd does not stop scopes for a restart.
+ * The lock is a transient service that is `PartOf` the unit and ordered after it, so systemd stops the lock first. The
+ * service's standard input and output are a connection to this process. The service reports its SIGTERM on that
+ * connection, and exits only when the connection closes, so it cannot outlive this process. A scope would be simpler,
+ * but systemd does not stop scopes for a restart.
  */
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -17,14 +18,17 @@ import { SYSTEMD_ANSWER, type RunProgram } from '../../lib/systemd.js';
 const SCRIPT = 'trap "echo stop; read -r line; exit 0" TERM; echo ready; read -r line; exit 0';
 
 export interface StopLock {
-  /** Resolves to true when systemd waits for `release`, or to false if the lock has ended without that. */
+  /**
+   * Resolves to true when systemd wants to stop the unit and is waiting for `release`, or to false if the lock ends
+   * first.
+   */
   isAwaited: Promise<boolean>;
   release(): void;
 }
 
 export interface StopLockOptions {
   unit: string;
-  /** The socket is in a temporary folder below this one, until the service has connected. */
+  /** The lock's socket lives in a temporary folder below this folder, until the service has connected. */
   folder: string;
   run: RunProgram;
   clock: Clock;

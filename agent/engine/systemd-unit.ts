@@ -1,10 +1,11 @@
 /**
- * Docker's engine as a service of systemd.
+ * Tracks the Docker engine as a systemd service: blocks requests while the engine is stopping or stopped, and delays a
+ * stop until the agent has prepared for it.
  *
- * With docker.socket, systemd accepts connections while the engine does not. They wait for an engine that is stopping,
- * and start it again afterwards. So only systemd can tell whether a request may be sent.
+ * With docker.socket, systemd accepts connections while the engine does not. Such a connection waits while the engine
+ * is stopping, and then starts it again. So only systemd can tell whether a request may be sent.
  *
- * Never: refuses a request because systemd gives no answer.
+ * Never: refuses a request because systemd does not answer.
  */
 import type { Cancel, Clock, Millis } from '../../lib/clock.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
@@ -18,7 +19,7 @@ const SOCKET = 'docker.socket';
 const PROPERTIES = ['ActiveState', 'Job', 'InactiveEnterTimestampMonotonic'] as const;
 type Properties = Partial<Record<(typeof PROPERTIES)[number], string>>;
 
-/** How long an answer of systemd is used. Each question starts a program, and many callers retry. */
+/** How long systemd's answer is cached. Each query starts a process, and many callers retry. */
 const ANSWER_FRESH: Millis = 1_000;
 
 /** Returns why no request may be sent to the engine, or undefined. */
@@ -27,7 +28,7 @@ export function refusalOf(service: Properties, socket: Properties): string | und
   if (state === 'deactivating' || (state === 'active' && job !== '')) return `systemd is stopping ${SERVICE}`;
   // Some hosts enable only the socket. There, the first connection after the boot must start the engine.
   const wasStopped = (state === 'inactive' || state === 'failed') && stoppedAt !== '0';
-  // Without the socket, a connection starts nothing, and may reach an engine that was started by hand.
+  // Without the socket unit, a connection starts nothing, and may reach an engine that was started by hand.
   if (wasStopped && socket.ActiveState === 'active') return `${SERVICE} is stopped: run "systemctl start docker"`;
   return undefined;
 }
@@ -35,7 +36,7 @@ export function refusalOf(service: Properties, socket: Properties): string | und
 export interface SystemdUnitOptions {
   /** Address of the engine, for messages. */
   addr: string;
-  /** A folder for sockets that exist for a moment. */
+  /** A folder for short-lived sockets. */
   folder: string;
   run: RunProgram;
   clock: Clock;
@@ -44,7 +45,7 @@ export interface SystemdUnitOptions {
 
 export class SystemdUnit implements EngineUnit {
   readonly #options: SystemdUnitOptions;
-  /** While there is a lock, systemd cannot stop the engine, and need not be asked. */
+  /** While a stop lock is held, systemd cannot stop the engine, so there is no need to query systemd. */
   readonly #locks = new Set<StopLock>();
   #answer: { refusal: Promise<string | undefined>; until: Millis } | undefined;
 
@@ -69,7 +70,7 @@ export class SystemdUnit implements EngineUnit {
     };
     try {
       this.#answer = undefined;
-      await this.#assertRuns(); // a stop that began before the lock does not wait for it
+      await this.#assertRuns(); // a stop that is already under way ignores the lock
     } catch (error) {
       release();
       throw error;

@@ -3,15 +3,15 @@ import type { Cancel } from '../../lib/clock.js';
 import type { EngineGuard } from '../../engine/client.js';
 
 export interface EngineStop {
-  /** The whole host shuts down. */
+  /** Whether the whole host is shutting down. */
   withHost: boolean;
 }
 
 export interface EngineUnit {
-  /** Must pass before each request to the engine. */
+  /** Must resolve before each request to the engine. Rejects while the engine is stopping or stopped. */
   readonly guard: EngineGuard;
   /**
-   * Makes the next orderly stop or restart of the engine wait for `prepare`. Rejects like `guard` if one has already
+   * Makes the next orderly stop or restart of the engine wait for `prepare`. Rejects like `guard` if a stop has already
    * begun.
    */
   delayStop(prepare: (stop: EngineStop) => Promise<void>): Promise<Cancel>;

@@ -3,13 +3,14 @@
  *
  * Owns: the subscription to the engine's events.
  * Watches: events of containers with the node's label.
- * Reports: `onUp` with the engine's facts and a list of the containers, each time a subscription has started; `onInfo`
- * when the facts change; `onEvent` for events of containers; `onStopping` before an announced stop; `onDown` when
- * the subscription has ended, or the engine hangs or stops.
- * Never: polls for containers. The list at the start of a subscription shows what has changed since the last one.
+ * Reports: `onUp` with the engine's info and a list of the containers, each time a subscription has started; `onInfo`
+ * when the info changes; `onEvent` for container events; `onStopping` before an announced stop; `onDown` when the
+ * subscription has ended, or the engine hangs or stops.
+ * Never: polls for containers. The list at the start of a subscription shows what has changed since the previous
+ * subscription.
  *
- * Not all changes of the facts cause an event, so they are requested every minute. An engine that hangs keeps its
- * streams open, so only an unanswered ping reveals it.
+ * Not all changes of the info cause an event, so the info is polled every minute. An engine that hangs keeps its
+ * streams open, so only an unanswered ping reveals the hang.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
@@ -29,21 +30,26 @@ export interface EngineWatchOptions {
   clock: Clock;
   backoff: Backoff;
   log: Log;
-  /** Runs while the engine is up. */
+  /** The runtime monitor, which runs while the engine is up. */
   runtime?: Pick<RuntimeMonitor, 'watch'>;
-  /** Runs before `onUp`. If it throws, the engine counts as gone. */
+  /** Runs before `onUp`. If it throws, the engine counts as down. */
   beforeUp?: (info: EngineInfo) => Promise<void>;
   onUp: (info: EngineInfo, containers: readonly ContainerSummary[]) => void;
-  /** Called when its facts have changed while it is up. */
+  /** Called when the engine's info changes while the engine is up. */
   onInfo: (info: EngineInfo) => void;
   onEvent: (event: EngineEvent) => void;
-  /** Called when the host's init system is about to stop the engine. The stop waits for it, and `onDown` follows. */
+  /**
+   * Called when the host's init system is about to stop the engine. The stop waits for the returned promise, and
+   * `onDown` follows.
+   */
   onStopping?: (stop: EngineStop) => Promise<void>;
-  /** Called when it cannot be reached. The next `onUp` ends that. */
+  /** Called when the engine becomes unreachable. `onUp` is called when it is back. */
   onDown: () => void;
 }
 
-/** Even a busy engine answers a ping at once. One that does not answer for this long cannot run anything. */
+/**
+ * Even a busy engine answers a ping at once. An engine that does not answer within PING_TIMEOUT cannot run anything.
+ */
 const PING_PERIOD: Millis = 5_000;
 const PING_TIMEOUT: Millis = 10_000;
 const FACTS_PERIOD: Millis = 60_000;
@@ -51,7 +57,7 @@ const FACTS_PERIOD: Millis = 60_000;
 /** Runs until `signal` is aborted. */
 export async function watchEngine(options: EngineWatchOptions, signal: AbortSignal): Promise<void> {
   const { engine, clock, backoff, log } = options;
-  let told = false; // an engine that stays away is logged once as a warning
+  let told = false; // only the first failure is a warning
   while (!signal.aborted) {
     try {
       const reason = await subscription(options, signal);
@@ -100,7 +106,7 @@ async function subscription(options: EngineWatchOptions, signal: AbortSignal): P
   }
 }
 
-/** Calls `onSilent` when the engine has not answered a ping in time, or with the error of the ping. */
+/** Pings the engine periodically. Calls `onFailure` when a ping fails or times out. */
 function watchSilence({ engine, clock }: EngineWatchOptions, onSilent: (reason: Error) => void): Cancel {
   let over = false;
   let cancel: Cancel;
@@ -121,7 +127,9 @@ function watchSilence({ engine, clock }: EngineWatchOptions, onSilent: (reason: 
   };
 }
 
-/** Ignores failed requests for the facts. The pings detect an engine that is down. */
+/**
+ * Polls the engine's info, and reports changes. Ignores failed requests, since the pings detect an engine that is down.
+ */
 function watchFacts({ engine, clock, log, onInfo }: EngineWatchOptions, first: EngineInfo): Cancel {
   let known = first;
   const run = async (signal: AbortSignal): Promise<NextRun> => {

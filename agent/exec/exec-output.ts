@@ -1,9 +1,9 @@
 /**
- * Reads the output of a command in a container at the pace of its consumer, without losing its end.
+ * Reads the output of a command in a container with backpressure, without losing the end of the output.
  *
- * Two seconds after the command has ended, Docker stops copying its output, and still reports its exit code
- * (daemon/monitor.go of moby). A dump could be cut off without a sign. So reading only pauses while the engine keeps
- * saying that the command runs. Otherwise, all that can be on its way is read into memory.
+ * Two seconds after the command has exited, Docker stops copying its output, and still reports its exit code
+ * (daemon/monitor.go of moby). So a dump could be truncated silently. Therefore reading pauses only while the engine
+ * keeps confirming that the command is running. Otherwise, everything that can still be in flight is read into memory.
  */
 import { PassThrough, type Readable } from 'node:stream';
 import { FrameReader, STDOUT } from '../../engine/streams/frames.js';
@@ -11,15 +11,20 @@ import type { Cancel, Clock, Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 
 const LOOK_MS = 250;
-/** Less than the engine's two seconds. */
+/** How long reading may pause without a confirmation. Less than the engine's two seconds. */
 const SAFE_MS = 1500;
 const USUAL_BYTES = 256 * 1024;
-/** The engine itself holds a megabyte, and drops nothing before that is full. Pipes and sockets hold some more. */
+/**
+ * How much output can be in flight. The engine itself buffers a megabyte, and drops nothing before that buffer is full.
+ * Pipes and sockets hold some more.
+ */
 const BUFFERED_BYTES = { least: 900_000, most: 4 * 1024 ** 2 };
 
 export interface OutputOptions {
   clock: Clock;
-  /** Asks the engine. It does not answer during those two seconds. */
+  /**
+   * Asks the engine whether the command is running. The engine does not answer during the two seconds after the exit.
+   */
   isRunning: () => Promise<boolean>;
   onErrors: (data: Buffer) => void;
 }
@@ -29,12 +34,12 @@ export class ExecOutput {
   readonly data = new PassThrough();
   readonly #connection: Readable;
   readonly #options: OutputOptions;
-  /** Reading pauses while more bytes than these wait for the consumer. */
+  /** Reading pauses while more than this many bytes wait for the consumer. */
   #room = USUAL_BYTES;
   #received = 0;
-  /** The last time at which nothing was about to be dropped. */
+  /** The last time at which the engine was certainly not about to drop output. */
   #safeAt: Millis;
-  /** The bytes that had arrived each time when that was too long ago. */
+  /** The number of bytes received at each point when `#lastSafeAt` was older than SAFE_WINDOW_MS. */
   #lapses: number[] = [];
   #hasPaused = false;
   #isAsking = false;
@@ -62,7 +67,7 @@ export class ExecOutput {
     connection.once('end', end).once('close', end);
   }
 
-  /** After the end: whether it came just where it would if the engine had dropped the rest. */
+  /** After the output has ended: whether it ended just where it would have if the engine had dropped the rest. */
   get mayBeCut(): boolean {
     return this.#lapses.some(
       (at) => this.#received - at >= BUFFERED_BYTES.least && this.#received - at <= BUFFERED_BYTES.most,
@@ -87,7 +92,7 @@ export class ExecOutput {
   async #ask(): Promise<void> {
     const askedAt = this.#options.clock.monotonic();
     this.#isAsking = true;
-    const runs = await this.#options.isRunning().catch(() => false); // then the connection fails too
+    const runs = await this.#options.isRunning().catch(() => false); // the connection then fails too
     this.#isAsking = false;
     if (!runs) return this.#makeRoom();
     this.#safeAt = Math.max(this.#safeAt, askedAt);
@@ -99,7 +104,7 @@ export class ExecOutput {
     if (room > limits.exec_output_bytes_max) return;
     this.#room = room;
     this.#pace();
-    // What was on its way is read at once.
+    // The data that was in flight is now read at once.
     this.#safeAt = this.#options.clock.monotonic();
   }
 

@@ -1,4 +1,7 @@
-/** Runs a command in a running container, as a source of bytes. One such source can be the input of another. */
+/**
+ * Runs a command in a running container (`docker exec`), and streams its output. The output of one command can be the
+ * input of another.
+ */
 import type { Duplex } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import type { EngineClient } from '../../engine/client.js';
@@ -11,32 +14,40 @@ import { engineError } from '../engine/docker-errors.js';
 import { redactEngineError } from '../engine/redacting-engine.js';
 import { ExecOutput } from './exec-output.js';
 
-/** Begins when it is read. Ends with the signal's reason when that is aborted. */
+/**
+ * A lazy stream of bytes, which starts when it is first read. Throws the signal's reason when the signal is aborted.
+ */
 export type Source = (signal: AbortSignal) => AsyncIterable<Buffer>;
 
 export interface ExecDeps {
   client: EngineClient;
   clock: Clock;
-  /** Returns what removes the sealed values of a container from a text. */
+  /** Returns a function that removes the container's sealed (secret) variable values from a text. */
   findRedactor: (containerId: string) => TextRedactor;
 }
 
 export interface Exec {
   containerId: string;
   command: readonly string[];
-  /** Default: that of the container. */
+  /** Default: the container's user. */
   user?: string;
-  /** What errors call it. Never a word of a user's command, which the role `view` must not see. */
+  /** The command's name in error messages. Never a part of a user's command, which the role `view` must not see. */
   name: string;
-  /** If it fails, the command is interrupted, so that it does not take a part of its input for all of it. */
+  /** If the input fails, the command is interrupted, so that it does not mistake partial input for complete input. */
   input?: Source | undefined;
-  /** Gets each line of the command's standard error. Like the output, these are data, and not redacted. */
+  /** Gets each line of the command's standard error. Like the output, the lines are not redacted. */
   onError?: (line: string) => void;
-  /** The first such line of its standard error explains a failure better than the last ones. */
+  /** The first line of standard error that matches explains a failure. Default: the last lines. */
   isReason?: (line: string) => boolean;
-  /** Ends the command, which the engine cannot do. `pid`: on the engine's host; 0 if the command has ended. */
+  /**
+   * Terminates the command, which the engine cannot do. `pid` is the process id on the engine's host, or 0 if the
+   * command has exited.
+   */
   interrupt?: (pid: number, isRunning: () => Promise<boolean>) => Promise<void>;
-  /** Returns the error for an exit code other than 0, or undefined to accept it. `said`: the end of its errors, redacted. */
+  /**
+   * Returns the error for an exit code other than 0, or undefined to accept the code. `stderr` is the redacted end of
+   * the error output.
+   */
   failure: (code: number, said: string) => Error | undefined;
 }
 
@@ -49,14 +60,20 @@ interface ExecState {
 const END_POLL_MS = 50;
 /** A longer line is passed on in parts. */
 const LINE_CHARACTERS_MAX = 64 * 1024;
-/** More than an error repeats, since a placeholder may be much shorter than its value. */
+/**
+ * How much output is kept before redaction. It is more than an error message quotes, since a placeholder may be much
+ * shorter than the value that it replaces.
+ */
 const KEPT_CHARACTERS_MAX = 8 * limits.backup_detail_bytes_max;
 
-/** Yields the standard output. Ends without an error only if the command has taken all input, and has succeeded. */
+/**
+ * Yields the command's standard output. Ends without an error only if the command has read all input, and has
+ * succeeded.
+ */
 export const execute = (deps: ExecDeps, exec: Exec, signal: AbortSignal): AsyncGenerator<Buffer> =>
   run(deps, exec, signal);
 
-/** `printed`: the standard output, if it may explain a failure. */
+/** `stdout` is the end of the standard output, if that may explain a failure. */
 async function* run(deps: ExecDeps, exec: Exec, callers: AbortSignal, printed?: Transcript): AsyncGenerator<Buffer> {
   const redact = deps.findRedactor(exec.containerId);
   const { connection, state } = await start(deps, exec, callers).catch((error: unknown) => {
@@ -86,12 +103,12 @@ async function* run(deps: ExecDeps, exec: Exec, callers: AbortSignal, printed?: 
     for (let next; !(next = await unlessAborted(chunks.next(), signal)).done;) yield next.value;
     errors.end();
     code = await exitCode(deps, state, signal);
-    // A command that knows where its data ends does not wait until the source of its input has ended too.
+    // A command that recognizes the end of its data may exit before its input source has ended, so wait for the source.
     if (code === 0) await feeding;
     signal.throwIfAborted();
   } finally {
     over.abort(swarmError('CANCELLED', { why: 'its reader has ended' }));
-    // The engine would tell the command that its input is complete, so the connection stays until it has ended.
+    // Closing the connection would tell the command that its input is complete, so interrupt the command first.
     if (code === undefined)
       await Promise.allSettled([state().then(({ Running, Pid }) => exec.interrupt?.(Running ? Pid : 0, isRunning))]);
     connection.destroy();
@@ -108,7 +125,9 @@ async function* run(deps: ExecDeps, exec: Exec, callers: AbortSignal, printed?: 
   if (output.mayBeCut) throw swarmError('EXEC_OUTPUT_DOUBTFUL', { name });
 }
 
-/** Like `execute`, but returns the end of the output. That is data for the caller to parse, so it is not redacted. */
+/**
+ * Like `streamExec`, but returns the end of the output. That is data for the caller to parse, so it is not redacted.
+ */
 export async function executeToEnd(deps: ExecDeps, exec: Exec, signal: AbortSignal): Promise<string> {
   const output = new Transcript();
   for await (const data of run(deps, exec, signal, output)) output.add(data);
@@ -129,19 +148,18 @@ async function start({ client }: ExecDeps, { containerId, command, user, name, i
     upgrade.then(
       (late) => late.destroy(),
       () => undefined,
-    ); // the caller has its error
+    ); // the caller already has an error
     return explain(error);
   });
-  // An engine forgets the command with its container.
+  // The engine forgets a command when its container is removed.
   const state = async (): Promise<ExecState> => (await client.find<ExecState>(`/exec/${id}/json`)) ?? GONE;
   return { connection, state };
 }
 
-/** Exit code after SIGKILL. */
 export const KILLED = 137;
 const GONE: ExecState = { Running: false, ExitCode: KILLED, Pid: 0 };
 
-/** Returns whether the command has taken all input. Throws the errors of the input. */
+/** Writes the input to the command. Returns whether the command has read all of it. Throws the errors of the input. */
 async function feed(connection: Duplex, input: Source, signal: AbortSignal): Promise<boolean> {
   for await (const chunk of input(signal)) {
     const written = new Promise<boolean>((resolve) => connection.write(chunk, (error) => resolve(!error)));
@@ -151,7 +169,7 @@ async function feed(connection: Duplex, input: Source, signal: AbortSignal): Pro
   return true;
 }
 
-/** A command may close its output before it ends. */
+/** Polls for the exit code, since a command may close its output before it exits. */
 async function exitCode({ clock }: ExecDeps, state: () => Promise<ExecState>, signal: AbortSignal): Promise<number> {
   for (;;) {
     const { Running: runs, ExitCode: code } = await state();
@@ -160,7 +178,7 @@ async function exitCode({ clock }: ExecDeps, state: () => Promise<ExecState>, si
   }
 }
 
-/** Splits what a program says into lines, and keeps its end. */
+/** Splits a program's output into lines, and keeps the end of the output. */
 class Transcript {
   readonly #decoder = new StringDecoder('utf8');
   readonly #onLine: ((line: string) => void) | undefined;
@@ -170,7 +188,7 @@ class Transcript {
   constructor(onLine?: (line: string) => void) {
     this.#onLine = onLine;
   }
-  /** In one line. */
+  /** Returns the end of the output as one redacted line. */
   quoteEnd(redact: TextRedactor): string {
     return redact(this.#last)
       .slice(-limits.backup_detail_bytes_max)

@@ -1,6 +1,7 @@
 /**
- * Ends a command in a container, children before their parents. An orphan would go to the container's first process,
- * and PostgreSQL takes any child that a signal has ended for a crash: it drops all connections, and runs its recovery.
+ * Terminates a command in a container, children before their parents. An orphan would be adopted by the container's
+ * first process. If that is PostgreSQL, it treats any child that was killed by a signal as a crash: it drops all
+ * connections, and runs its recovery.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
@@ -10,28 +11,28 @@ import { sleep, type Clock, type Millis } from '../../lib/clock.js';
 type Signal = 'SIGTERM' | 'SIGKILL';
 
 const ROUND: Millis = 100;
-/** A loop has a new child in each round. */
+/** Limits the rounds, since a shell loop starts a new child in each round. */
 const ROUNDS_MAX = 50;
 
 interface Member {
   pid: number;
   parent: number;
-  /** A bit for each signal that it handles. */
+  /** A bit for each signal that the process handles. */
   caught: number;
 }
 
-/** Does nothing if the engine's processes are not those of this host. */
+/** Does nothing if the engine's processes are not visible on this host. */
 export async function interruptCommand(clock: Clock, pid: number, containerId: string, signal: Signal): Promise<void> {
   if (pid > 1 && (await readFile(`/proc/${pid}/cgroup`, 'utf8')).includes(containerId))
     await interruptGroup(clock, pid, signal);
 }
 
-/** `leader`: the first process of a process group. */
+/** `leader` is the first process of a process group. */
 export async function interruptGroup(clock: Clock, leader: number, signal: Signal): Promise<void> {
   const signalled = new Set<number>();
   const bit = 1 << (constants.signals[signal] - 1);
   for (let round = 0; round < ROUNDS_MAX; round++) {
-    send(-leader, 'SIGSTOP'); // so that none forks between the listing and its signal
+    send(-leader, 'SIGSTOP'); // so that no process forks between the listing and its signal
     try {
       const members = membersOf(leader);
       if (!members.some(({ parent }) => parent === leader)) return send(-leader, signal);
@@ -39,7 +40,7 @@ export async function interruptGroup(clock: Clock, leader: number, signal: Signa
       for (const { pid, caught } of tree) {
         const children = members.filter(({ parent }) => parent === pid);
         tree.push(...children);
-        // A shell with a trap waits for its child by itself.
+        // Signal a parent only if it handles the signal: a shell with a trap waits for its child by itself.
         if (signalled.has(pid) || (children.length > 0 && !(caught & bit))) continue;
         send(pid, signal);
         signalled.add(pid);

@@ -1,4 +1,4 @@
-/** Tells managers what this node's host has at the sources of bind mounts. */
+/** Handles the managers' calls that ask what exists on this host at the source paths of bind mounts. */
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -20,7 +20,7 @@ export function hostPathCalls(engine: Engine, clock: Clock): CallHandlers<keyof 
       seesHost ||= await hasFilesOf(engine);
       if (!seesHost) return { found: paths.map(() => UNKNOWN) };
       const sights = await looker.look(paths);
-      const mounts = await ownMounts(); // afterwards, since an automounter mounts on the first access
+      const mounts = await ownMounts(); // afterwards: an automounter mounts on first access
       return {
         found: paths.map((path) => {
           const sight = sights.get(path);
@@ -42,7 +42,10 @@ export function hostPathCalls(engine: Engine, clock: Clock): CallHandlers<keyof 
 
 const ownMounts = async (): Promise<MountEntry[]> => mountsIn(await readFile('/proc/self/mountinfo', 'utf8'));
 
-/** Whether a path means the same here as for the engine. It does not if that runs elsewhere, or has started swarmd. */
+/**
+ * Whether a path means the same to this process as to the engine. It does not if the engine runs elsewhere, or if
+ * swarmd runs in one of its containers.
+ */
 async function hasFilesOf(engine: Engine): Promise<boolean> {
   const root = (await engine.find<{ DockerRootDir?: string }>('/info'))?.DockerRootDir;
   if (!root || !existsSync(join(root, 'containers'))) return false;

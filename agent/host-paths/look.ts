@@ -1,6 +1,6 @@
 /**
- * Looks at paths of this host. A call to a dead network mount never returns, and four of them would take all threads
- * that Node.js has for files. So each path gets a process.
+ * Inspects paths on this host. A system call on a dead network mount never returns, and four such calls would use up
+ * all threads that Node.js has for file I/O. So each path is inspected by a separate process.
  */
 import { spawn } from 'node:child_process';
 import type { Clock, Millis } from '../../lib/clock.js';
@@ -16,13 +16,13 @@ export interface Sight {
   real: string;
 }
 
-/** How to judge a folder: a script that sets `content` for the folder `at`, and its time limit. */
+/** How to classify a folder: a shell fragment that sets `content` for the folder `at`, and its timeout. */
 interface FolderProbe {
   script: string;
   ms: Millis;
 }
 
-/** Git's placeholders are no content. */
+/** Checks whether a folder contains files. Git's placeholder files do not count. */
 const ANY_FILE: FolderProbe = {
   script: `content=files
     first=$(find "$at/" ! -type d ! -name .gitkeep ! -name .keep ! -name .gitignore -print -quit) &&
@@ -38,7 +38,7 @@ export const ANY_SOCKET: FolderProbe = {
   ms: limits.host_socket_search_ms,
 };
 
-/** Writes "INDEX CONTENT REAL_PATH" and a zero byte for each argument. */
+/** Returns a script that prints "INDEX CONTENT REAL_PATH" and a zero byte for each argument. */
 const scriptOf = (probe: FolderProbe): string => String.raw`
 look() {
   at=$2
@@ -65,7 +65,7 @@ const RECORD = /(\d+) (\w+) ([^\0]*)\0/g;
 export class Looker {
   readonly #clock: Clock;
   readonly #probe: FolderProbe;
-  /** Paths whose process even a kill has not ended yet. Another one would hang too. */
+  /** Paths whose process has not exited even after SIGKILL. They are skipped, since another process would hang too. */
   readonly #stuck = new Set<string>();
 
   constructor(clock: Clock, probe = ANY_FILE) {
@@ -73,7 +73,7 @@ export class Looker {
     this.#clock = clock;
   }
 
-  /** Leaves out the paths for which there is no result in time. `paths`: absolute. */
+  /** `paths` must be absolute. The result leaves out the paths that time out. */
   async look(paths: readonly string[]): Promise<Map<string, Sight>> {
     const asked = paths.filter((path) => !this.#stuck.has(path));
     const child = spawn('sh', ['-c', scriptOf(this.#probe), 'sh', ...asked], {
@@ -95,7 +95,7 @@ export class Looker {
     const group = -child.pid;
     trySystemCall(
       () => process.kill(group, 'SIGKILL'),
-      () => false, // it has just ended
+      () => false, // the group has just exited
     );
     return sights;
   }

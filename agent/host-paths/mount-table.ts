@@ -8,7 +8,10 @@ export interface MountEntry {
   type: string;
 }
 
-/** File systems that several hosts mount at once. The last row has those that virtual machines get from their host. */
+/**
+ * File systems that several hosts mount at once. The last row lists the file systems that virtual machines get from
+ * their host.
+ */
 const SHARED_TYPES = new Set([
   ...['nfs', 'nfs4', 'cifs', 'smb3', 'ceph', 'afs', 'lustre', 'beegfs', 'gpfs', 'gfs2', 'ocfs2', 'pvfs2', 'wekafs'],
   ...['glusterfs', 'ceph-fuse', 'juicefs', 'seaweedfs', 'mfs', 'moosefs', 'lizardfs'].map((name) => `fuse.${name}`),
@@ -27,7 +30,7 @@ export function mountsIn(mountinfo: string): MountEntry[] {
 const unescaped = (field: string): string =>
   field.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(parseInt(octal, 8)));
 
-/** `path` has no symbolic links. Of two mounts at one point, the later hides the earlier. */
+/** `path` must contain no symbolic links. Of two mounts at the same point, the later mount hides the earlier. */
 export function isOnSharedMount(path: string, mounts: readonly MountEntry[]): boolean {
   const above = mounts.filter(({ point }) => isWithin(path, point));
   return SHARED_TYPES.has(above.toSorted((a, b) => a.point.length - b.point.length).at(-1)?.type ?? '');

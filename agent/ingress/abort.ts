@@ -1,21 +1,23 @@
 /**
- * Resets the proxy's connections to tasks in the kernel. HAProxy then answers 502, or tries another task. Its own
- * command for this would tell the visitor that the request was not processed, and browsers repeat it.
+ * Resets the proxy's connections to tasks in the kernel, with `ss --kill`. HAProxy then responds with 502, or tries
+ * another task. HAProxy's own command for this would tell the client that the request was not processed, and browsers
+ * would repeat the request.
  */
 import { output, type Commands } from '../network/commands.js';
 import type { Server } from './setup.js';
 
 export interface Connection extends Pick<Server, 'address' | 'port'> {
-  /** Undefined: all connections to the task. */
+  /** The proxy's local port, which selects one connection. Undefined selects all connections to the task. */
   ownPort?: number;
 }
 
-/** A filter is one argument, and one program for the kernel. Both are limited. */
+/** The combined filter is one command-line argument, and becomes one program for the kernel. Both have a size limit. */
 const PER_COMMAND = 200;
 
 /**
- * `source`: the node's address in the ingress network. A network of the host may have the same addresses as the tasks.
- * Throws COMMAND_FAILED. A kernel without CONFIG_INET_DIAG_DESTROY leaves the connections as they are.
+ * `sourceAddress` is the node's address in the ingress network. It is part of the filter because another network of the
+ * host may use the same addresses as the tasks. Throws COMMAND_FAILED. Has no effect if the kernel lacks
+ * CONFIG_INET_DIAG_DESTROY.
  */
 export async function abortConnections(
   commands: Commands,

@@ -1,12 +1,12 @@
-/** Reads HAProxy's answers to commands. Pure. */
+/** Parses the output of commands of HAProxy's runtime API. Pure. */
 import { basename } from 'node:path';
 import { isOfService } from './setup.js';
 
 const linesOf = (text: string): string[] => text.split('\n').filter((line) => line !== '');
 
 /**
- * Reads `show proc`. Returns the pids, that with the fewest reloads first. The headings do not help: after a failed
- * reload, HAProxy 3.2 lists the worker that serves among the old ones.
+ * Parses `show proc`. Returns the workers' pids, the newest worker (that with the fewest reloads) first. The headings
+ * are ignored: after a failed reload, HAProxy 3.2 lists the serving worker among the old workers.
  */
 export function readWorkers(text: string): number[] {
   return [...text.matchAll(/^(\d+)\s+worker\s+(\d+)/gm)]
@@ -14,24 +14,27 @@ export function readWorkers(text: string): number[] {
     .map(([, pid]) => Number(pid));
 }
 
-/** Reads the description in `show info`. */
+/** Parses `show info`. Its field `description` contains the digest of the settings file that the worker has loaded. */
 export const readDigest = (text: string): string | undefined => /^description: (\S+)/im.exec(text)?.[1];
 
-/** Reads `show info`: whether the worker has closed its ports. */
+/** Parses `show info`. Returns whether the worker has closed its ports. */
 export const readIsStopping = (text: string): boolean => /^Stopping: 1/m.test(text);
 
-/** Reads `show map FILE`. */
+/** Parses `show map FILE`. */
 export function readMap(text: string): Map<string, string> {
   return new Map([...text.matchAll(/^0x\w+ (\S+) (\S+)$/gm)].map(([, key = '', value = '']) => [key, value]));
 }
 
-/** Reads `show table NAME`. Returns the open requests of each key, or undefined if there is no such table. */
+/** Parses `show table NAME`. Returns the open requests of each key, or undefined if there is no such table. */
 export function readTable(text: string): Map<string, number> | undefined {
   if (!text.startsWith('# table')) return undefined;
   return new Map([...text.matchAll(/ key=(\S+) .* conn_cur=(\d+)/g)].map(([, key = '', open]) => [key, Number(open)]));
 }
 
-/** Reads `show fd`. Returns the connections to servers, each with the server's path and the proxy's own port. */
+/**
+ * Parses `show fd`. Returns the connections to servers, each with the server's path ("backend/server") and the proxy's
+ * local port.
+ */
 export function readConnections(text: string): { path: string; ownPort: number }[] {
   return [...text.matchAll(/ lport=(\d+) .*?\bsv=(\S+)/g)].map(([, port, path = '']) => ({
     path,
@@ -39,31 +42,34 @@ export function readConnections(text: string): { path: string; ownPort: number }
   }));
 }
 
-/** Reads `show ssl crt-list FILE`. Returns pairs of a host and the name of its certificate. */
+/** Parses `show ssl crt-list FILE`. Returns pairs of a host and the name of its certificate. */
 export function readCertificates(text: string): [host: string, name: string][] {
   return [...text.matchAll(/^(\/\S+) (\S+)$/gm)].map(([, path = '', host = '']) => [host, basename(path, '.pem')]);
 }
 
-/** The figures of a backend of a service, or of one of its servers, since the counters were cleared. */
+/** The statistics of a service's backend, or of one of its servers, since the counters were cleared. */
 export interface Row {
   backend: string;
-  /** Undefined: the row is that of the backend, and includes the answers of the proxy itself. */
+  /** Undefined in the row of the backend itself, which includes the responses that the proxy has generated. */
   server: string | undefined;
+  /** Whether the server is in maintenance mode, and so gets no new requests. */
   isClosed: boolean;
   weight: number;
+  /** The number of open requests. */
   open: number;
+  /** The number of responses. */
   answers: number;
-  /** Those of the answers that have a status from 500 on. */
+  /** The number of responses with a status of 500 or higher. */
   errors: number;
-  /** Requests that got no connection, or no proper answer. */
+  /** The number of requests that got no connection, or no valid response. */
   failures: number;
-  /** Mean milliseconds until the head of an answer. */
+  /** The mean time until the response's headers arrived, in milliseconds. */
   latency: number;
 }
 
 const ANSWER_COLUMNS = ['1xx', '2xx', '3xx', '4xx', '5xx', 'other'].map((kind) => `hrsp_${kind}`);
 
-/** Reads `show stat`, which is CSV with a head. */
+/** Parses `show stat`, which is CSV with a header line. Returns only the rows of services. */
 export function readRows(text: string): Row[] {
   const [head = '', ...lines] = linesOf(text);
   const columns = new Map(head.split(',').map((name, index) => [name, index]));
@@ -87,13 +93,13 @@ export function readRows(text: string): Row[] {
   });
 }
 
-/** Returns the complaints among the answers to commands that change servers and maps. */
+/** Returns the error messages in the output of commands that change servers and maps. */
 export const readRefusals = (text: string): string[] =>
   linesOf(text).filter((line) => !/^(New server registered|Server deleted)\.$/.test(line));
 
-/** Returns the first reason in the output of a start or a reload that has failed. */
+/** Returns the first error in the output of a start or a reload that has failed. */
 export function readFailure(text: string): string | undefined {
-  // A container that starts alone finds no sockets to take over, and continues.
+  // The first container finds no old process whose sockets it could take over. That warning is harmless.
   const lines = linesOf(text).filter((line) => !/the old process|^Success=|^--$|^\[NOTICE\]/.test(line));
   return (lines.find((line) => line.startsWith('[ALERT]')) ?? lines.at(-1))?.replace(/^\[\w+\]\s+\(\d+\) : /, '');
 }

@@ -1,6 +1,7 @@
 /**
- * Brings the certificates of the records into the serving worker. HAProxy is their judge: a certificate is listed in the
- * files only when a worker has taken it, so a bad one cannot make a reload fail.
+ * Installs the certificates that the managers have sent in the serving HAProxy worker. HAProxy validates them: a
+ * certificate is listed in the configuration files only after a worker has accepted it, so an invalid certificate
+ * cannot make a reload fail.
  */
 import type { Clock, Millis } from '../../lib/clock.js';
 import type { ProxyFolder } from './folder.js';
@@ -8,15 +9,15 @@ import type { ProxyRecords } from './records.js';
 import type { Certificates } from './setup-files.js';
 import type { WorkerCertificates } from './worker-certificates.js';
 
-/** Changes of tasks wait for this many at most. */
+/** Updates of servers wait behind a batch of certificates, so batches are small. */
 const AT_A_TIME = 25;
-/** A refusal may have a cause that passes, such as a worker that has just ended. */
+/** The cause of a rejection may be temporary, such as a worker that has just exited. */
 const AFTER_REFUSAL: Millis = 60_000;
 
 export class CertificateInstaller {
   readonly #records: ProxyRecords;
   readonly #folder: ProxyFolder;
-  /** HAProxy's reasons, by the names of certificates. */
+  /** Why and when HAProxy has rejected a certificate, by the certificate's name. */
   readonly #refused = new Map<string, { reason: string; at: Millis }>();
   readonly #clock: Clock;
 
@@ -34,7 +35,7 @@ export class CertificateInstaller {
     });
   }
 
-  /** Makes some of the due changes, and returns how many. */
+  /** Applies one batch of the pending additions and removals. Returns their number. */
   async install(worker: WorkerCertificates): Promise<number> {
     const present = await worker.present();
     const gone = [...present.keys()].filter((host) => !this.#records.certificates.has(host)).slice(0, AT_A_TIME);
@@ -52,14 +53,17 @@ export class CertificateInstaller {
     return due.length + gone.length;
   }
 
-  /** Writes all that are not known to be bad, for a start without a worker that could try them. */
+  /**
+   * Writes all certificates that were never rejected to files. For a start at which no worker runs that could validate
+   * them.
+   */
   async writeUntried(): Promise<Certificates> {
     const usable = this.#usable(-Infinity);
     for (const { name, pem } of usable) await this.#folder.writeCertificate(name, pem);
     return new Map(usable.map(({ host, name }) => [host, name]));
   }
 
-  /** Leaves out those that were refused after this time. */
+  /** Omits the certificates that are malformed, or were rejected after `rejectedBefore`. */
   #usable(since: Millis): { host: string; name: string; pem: string }[] {
     return [...this.#records.certificates].flatMap(([host, { name, pem }]) =>
       pem === undefined || (this.#refused.get(name)?.at ?? since) > since ? [] : { host, name, pem },

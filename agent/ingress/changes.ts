@@ -1,21 +1,24 @@
-/** The commands that give a running worker another setup with the same backends. Pure. */
+/**
+ * Computes the commands of HAProxy's runtime API that take a running worker from one setup (its servers, route maps and
+ * held backends) to another with the same backends. Pure.
+ */
 import { HOLDS_FILE, inside, routesFile } from './paths.js';
 import { serverOptions } from './setup-files.js';
 import { SCHEMES, type Scheme, type Setup } from './setup.js';
 import { WAITING_ROOM } from './waiting-room.js';
 
-/** Names a server in commands. */
+/** Returns the name by which commands address a server. */
 export const serverPath = (backend: string, server: string): string => `${backend}/${server}`;
 
 export interface Changes {
-  /** In an order in which no route is without a server. */
+  /** Ordered so that no route is ever left without a server. */
   commands: string[];
-  /** Paths of servers that begin to get requests, and of those that get no more. */
+  /** `opened` has the paths of the servers that begin to get requests, and `closed` of those that get no more. */
   opened: string[];
   closed: string[];
 }
 
-/** `isClosed`: whether the worker has this server, although it is not in `present`. */
+/** `isClosed` tells whether the worker still has a server, in maintenance mode, that is not in `current`. */
 export function changesBetween(present: Setup, next: Setup, isClosed: (path: string) => boolean): Changes {
   const [weighted, silenced, opened, closed]: [string[], string[], string[], string[]] = [[], [], [], []];
   for (const [backend, wanted] of next.backends) {
@@ -45,7 +48,10 @@ export function changesBetween(present: Setup, next: Setup, isClosed: (path: str
   return { commands, opened, closed };
 }
 
-/** A waiting room is open only while the map names its backend. Otherwise requests would go round in a circle. */
+/**
+ * A backend holds requests by enabling its waiting room, a backup server that leads back into the proxy. The room must
+ * be enabled only while the map of holds lists the backend. Otherwise requests would loop.
+ */
 function holdCommands(
   had: Setup['holds'] = new Map(),
   wanted: Setup['holds'] = new Map(),
@@ -66,7 +72,7 @@ function holdCommands(
   };
 }
 
-/** Longer paths come first and go last, so that their requests never reach the route of a shorter one. */
+/** Longer paths are added first and removed last, so that their requests never reach the route of a shorter path. */
 function routeCommands(scheme: Scheme, present: Setup, next: Setup): string[] {
   const [had, wanted, file] = [present.routes[scheme], next.routes[scheme], inside(routesFile(scheme))];
   const changed = [...wanted].filter(([key, destination]) => had.get(key) !== destination);

@@ -1,8 +1,9 @@
 /**
- * Puts the records in force in the workers that run. Its methods must be called one at a time.
+ * Applies the managers' records (routes, their tasks and certificates) to the running HAProxy workers, by commands
+ * where possible and otherwise by a reload. Its methods must be called one at a time.
  *
- * Writes: commands to all workers; the files, which say what the serving worker has, so that a restart changes nothing.
- * Never: calls the engine, or leaves files that HAProxy has refused.
+ * It keeps the configuration files equal to what the serving worker has, so that a restart of HAProxy changes nothing.
+ * It never calls the engine, and never leaves files that HAProxy has rejected.
  */
 import { existsSync } from 'node:fs';
 import type { Clock, Millis } from '../../lib/clock.js';
@@ -20,11 +21,11 @@ import type { Plan, Setup } from './setup.js';
 import type { Worker } from './worker.js';
 import type { Workers } from './workers.js';
 
-/** A refusal may have a cause that passes, such as too little memory. */
+/** The cause of a failed reload may be temporary, such as a lack of memory. */
 const AFTER_REFUSAL: Millis = 30_000;
 
 interface Wanted {
-  /** Of the records. */
+  /** The version of the records from which this configuration was computed. */
   version: number;
   certificates: Certificates;
   setup: Plan;
@@ -38,10 +39,10 @@ export class Configuration {
   readonly #clock: Clock;
   readonly #installer: CertificateInstaller;
   #wanted: Wanted | undefined;
-  /** The setup that the files have. */
+  /** The setup (backends, servers and routes) that the files contain. */
   #written: Setup | undefined;
   #reloadedAt: Millis = -Infinity;
-  /** Why the last reload has failed, and what it was for. */
+  /** Why the last reload has failed, and for which configuration. */
   #refusal: { reason: string; subject: string } | undefined;
   #mayTryCertificates = true;
 
@@ -57,7 +58,9 @@ export class Configuration {
     return [...(this.#refusal ? [this.#refusal.reason] : []), ...this.#installer.problems];
   }
 
-  /** Makes the changes that need no reload. Returns whether more are due. Throws if the serving worker fails. */
+  /**
+   * Applies the changes that need no reload. Returns whether more may be pending. Throws if the serving worker fails.
+   */
   async apply(): Promise<boolean> {
     const { serving } = this.#workers;
     if (!serving) return false;
@@ -75,7 +78,7 @@ export class Configuration {
     return changed > 0;
   }
 
-  /** When a reload is due, by the monotonic clock. Undefined: none is needed. */
+  /** When a reload is due, by the monotonic clock. Undefined if no reload is needed. */
   get reloadAt(): Millis | undefined {
     const { serving } = this.#workers;
     if (!serving || !this.#needsReload(serving)) return undefined;
@@ -94,7 +97,10 @@ export class Configuration {
     }
   }
 
-  /** Writes all that is wanted, for a worker that `start` starts. Restores the files if that throws. */
+  /**
+   * Writes the whole desired configuration, and calls `start`, which starts a worker. Restores the files if `start`
+   * throws.
+   */
   async load(start: () => Promise<void>): Promise<void> {
     const { serving } = this.#workers;
     const certificates = (await serving?.certificates.present()) ?? (await this.#untriedCertificates());
@@ -114,7 +120,10 @@ export class Configuration {
     }
   }
 
-  /** After a failed start, the next one has none. It gets them by the socket, which shows the bad ones. */
+  /**
+   * After a failed start, the next worker starts without certificates. It then gets them by commands, which reveal the
+   * invalid ones.
+   */
   async #untriedCertificates(): Promise<Certificates> {
     return this.#mayTryCertificates ? this.#installer.writeUntried() : new Map();
   }
@@ -132,7 +141,7 @@ export class Configuration {
     const wanted = this.#wanted;
     return wanted !== undefined && (digest !== wanted.settings.digest || needsBackends(setup, wanted.setup));
   }
-  /** Stands for all that only a reload can bring. */
+  /** Identifies the parts of the desired configuration that need a reload: the settings, and the set of backends. */
   #subject(): string {
     return [this.#wanted?.settings.digest, ...(this.#wanted?.setup.backends.keys() ?? [])].join();
   }

@@ -1,4 +1,4 @@
-/** The request that creates a container of the proxy. Of the image, it needs only a program `haproxy` in PATH. Pure. */
+/** Builds the engine's request to create a container of the proxy. The image only needs `haproxy` in its PATH. Pure. */
 import type { ContainerConfig } from '../engine/engine.js';
 import { containerName, IMAGE_LABEL, OWNER_LABEL, PIN_LABEL, type ProxyContainer, type ProxyHost } from './host.js';
 import { BACKENDS_FILE, inside, masterFile, MOUNTED_AT, SETTINGS_FILE, sharedFolder, WORKER_SOCKET } from './paths.js';
@@ -15,17 +15,18 @@ export function proxyConfig(
     Cmd: [
       ...['-W', '-db', '-f', inside(SETTINGS_FILE), '-f', inside(BACKENDS_FILE)],
       ...['-S', `${inside(masterFile({ number, isRetired: false }))},mode,600`],
-      // Takes over the listening sockets of the container before, with the connections that wait there.
+      // Takes over the listening sockets of the previous container, with the connections that are queued on them.
       ...['-x', inside(WORKER_SOCKET)],
     ],
-    // Engines give no capabilities to other users. Only the master stays root, and it reads no request.
+    // Engines give no capabilities to users other than root. Only HAProxy's master process stays root, and it reads no
+    // request.
     User: '0:0',
     WorkingDir: '/',
     StopSignal: 'SIGUSR1',
     Healthcheck: { Test: ['NONE'] },
     HostConfig: {
       NetworkMode: 'host',
-      // An engine that remaps users allows the host's network only so.
+      // An engine with `userns-remap` allows the host's network only with this setting.
       UsernsMode: 'host',
       RestartPolicy: { Name: 'unless-stopped' },
       Init: false,
@@ -34,7 +35,7 @@ export function proxyConfig(
       ReadonlyRootfs: true,
       CapDrop: ['ALL'],
       CapAdd: ['NET_BIND_SERVICE', 'SETUID', 'SETGID', 'KILL'],
-      // SELinux would not let it use the folder.
+      // Without `label=disable`, SELinux would deny the container access to the folder.
       SecurityOpt: ['no-new-privileges=true', 'label=disable'],
     },
   };

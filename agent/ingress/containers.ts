@@ -1,8 +1,8 @@
 /**
- * Keeps one container of the proxy serving, with the wanted image.
+ * Keeps one HAProxy container serving, with the desired image. It owns the containers with OWNER_LABEL. To "retire" a
+ * container is to stop it gracefully.
  *
- * Owns: the containers with OWNER_LABEL. Never: stops one that serves before its successor does, unless no proxy is
- * wanted, or it hangs.
+ * A serving container is never stopped before its successor serves, unless the container hangs or no proxy is desired.
  */
 import { sleep, type Millis } from '../../lib/clock.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
@@ -19,11 +19,14 @@ import { assertPortsFree } from './obstacles.js';
 const STARTED_POLL: Millis = 50;
 const LAST_LINES = { follow: false, tail: 30, since: '', stdout: true, stderr: true };
 
-/** What the containers need from the part that talks to HAProxy. */
+/** What the container manager needs from the component that sends commands to HAProxy. */
 export interface Processes {
-  /** Makes the folder ready to be mounted. */
+  /** Prepares the folder that the containers mount. */
   prepare(): Promise<void>;
-  /** Writes the files, and leaves them alone while `start` runs. That gets a way to see whether its container serves. */
+  /**
+   * Writes the configuration files, and keeps them unchanged while `start` runs. `start` gets a function to check
+   * whether its container serves.
+   */
   load(start: (serves: Processes['serves']) => Promise<void>): Promise<void>;
   serves(number: number): Promise<boolean>;
 }
@@ -34,11 +37,11 @@ export class Containers {
   readonly #processes: Processes;
   readonly #onRemoved: () => void;
   readonly #images: Images;
-  /** The time that each container was given to stop, by id. */
+  /** The grace period of each container that is being stopped, by container id. */
   readonly #stopping = new Map<string, Millis>();
   #image = '';
 
-  /** `onRemoved`: called when a container that was told to stop is gone. */
+  /** `onRemoved` is called when a retired container has been removed. */
   constructor(host: ProxyHost, folder: ProxyFolder, processes: Processes, onRemoved: () => void) {
     this.#host = host;
     this.#folder = folder;
@@ -47,12 +50,12 @@ export class Containers {
     this.#images = new Images(host.engine, host.clock);
   }
 
-  /** That of the container that was last seen to serve. */
+  /** The image of the container that was last seen serving. */
   get image(): string {
     return this.#image;
   }
 
-  /** `pulling`: ends the wait for an image. `stop`: ends all waits. */
+  /** The signal `pulling` aborts the wait for an image, and `stop` aborts all waits. */
   async serve(wanted: ProxyImage, signals: { pulling: AbortSignal; stop: AbortSignal }): Promise<void> {
     const all = await proxyContainers(this.#host);
     let serving = await this.#keepOne(all, signals.stop);
@@ -67,7 +70,7 @@ export class Containers {
       this.#image = image;
       return container;
     };
-    // After a reboot, the image that served before comes first. The wanted one may never arrive.
+    // After a reboot, the image that served before is started first, since the desired image may never arrive.
     const former = all.at(-1) ?? wanted;
     if (!serving && former.image !== wanted.image)
       serving = await launch(former).catch((error: unknown) => {
@@ -81,7 +84,7 @@ export class Containers {
     if (serving) await this.#retire(serving, limits.proxy_old_worker_ms);
   }
 
-  /** Tells all containers to stop. Returns whether none is left. */
+  /** Retires all containers. Returns true if there were none. */
   async retireAll(): Promise<boolean> {
     const all = await proxyContainers(this.#host);
     for (const container of all) await this.#retire(container, limits.route_drain_ms);
@@ -89,7 +92,7 @@ export class Containers {
     return all.length === 0;
   }
 
-  /** A successor could not take over the ports of a container that hangs, so that must go first. */
+  /** A successor could not take over the ports of a hung container, so the hung container must be removed first. */
   async kill(number: number): Promise<void> {
     const container = (await proxyContainers(this.#host)).find((one) => one.number === number);
     if (container) await this.#remove(container);
@@ -109,7 +112,7 @@ export class Containers {
   async #create(wanted: Omit<ProxyContainer, 'id'>, pulling: AbortSignal): Promise<ProxyContainer> {
     const { engine } = this.#host;
     const config = proxyConfig(this.#host, wanted);
-    await this.#folder.removeSocket(wanted.number); // of a container that somebody else has removed
+    await this.#folder.removeSocket(wanted.number); // left by a container that somebody else has removed
     const { id } = await createProxyContainer({ engine, images: this.#images, signal: pulling }, config, wanted.pin);
     return { ...wanted, id };
   }
@@ -156,7 +159,7 @@ export class Containers {
     return readFailure(lines.join('\n')) ?? 'it does not answer';
   }
 
-  /** The container closes its ports at once, and ends with its last connection, or after `grace`. */
+  /** The container closes its ports at once, and exits when its last connection closes, or after `grace`. */
   async #retire(container: ProxyContainer, grace: Millis): Promise<void> {
     const { engine, log } = this.#host;
     const { id, number } = container;

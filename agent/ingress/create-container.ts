@@ -9,13 +9,14 @@ import { isUnanswered, type Images } from '../task/images.js';
 interface Deps {
   engine: Pick<Engine, 'createContainer'>;
   images: Pick<Images, 'pull'>;
-  /** Ends the wait for a pull. */
+  /** Aborts the wait for a pull. */
   signal: AbortSignal;
 }
 
 /**
- * The node's own image goes first, since an administrator may have pushed it. `pin`: "" if the image has none. Throws
- * IMAGE_NOT_FOUND with the registry's reason. The leader then sends a copy (manager/services/pulls/proxy-relay.ts).
+ * A local image is preferred, since an administrator may have pushed it to the node. `pin` is the image's reference by
+ * digest, or "". Throws IMAGE_NOT_FOUND with the registry's reason. The leader then sends a copy of the image
+ * (manager/services/pulls/proxy-relay.ts).
  */
 export async function createProxyContainer(
   { engine, images, signal }: Deps,

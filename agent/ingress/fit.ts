@@ -1,4 +1,7 @@
-/** What a running worker can serve of a setup, although it cannot get new backends. Pure. */
+/**
+ * A running HAProxy worker can get new servers and routes, but new backends need a reload. This file computes how much
+ * of a desired setup (backends, servers and routes) the worker can serve until then. Pure.
+ */
 import type { Millis } from '../../lib/clock.js';
 import {
   answer,
@@ -15,9 +18,10 @@ export const needsBackends = (present: Setup, wanted: Setup): boolean =>
   [...wanted.backends.keys()].some((name) => !present.backends.has(name));
 
 /**
- * A route that needs a new backend stays as it is. If its backend is no longer wanted, that one gets the servers of the
- * new one. So a route that has moved to another port or service is served until the reload. Routes that have moved
- * apart have no servers until then, and one that becomes private is closed.
+ * A route that needs a new backend keeps its current backend. If the current backend is no longer desired, it gets the
+ * servers of the new backend. So a route that has moved to another port or service is served until the reload. Routes
+ * that shared a backend and move to different backends have no servers until then, and a route that becomes private is
+ * closed.
  */
 export function fit(wanted: Setup, present: Setup): Setup {
   const successors = new Map<string, string>();
@@ -46,14 +50,17 @@ export function fit(wanted: Setup, present: Setup): Setup {
   return { backends, routes, holds: present.holds && holds };
 }
 
-/** The reload may be refused. A private service may keep its former rules that long, but must not be without any. */
+/**
+ * The reload may fail. A private service (restricted by address or password) may keep its former access rules
+ * meanwhile, but must never be served without any.
+ */
 function meanwhile(present: string | undefined, wanted: string): string | undefined {
   const [had, next] = [backendIn(present ?? ''), backendIn(wanted)];
   const staysPrivate = isPrivateBackend(had) && backendOf(had).serviceId === backendOf(next).serviceId;
   return isPrivateBackend(next) && !staysPrivate ? answer('closed') : present;
 }
 
-/** Returns `present` without the servers that are no longer wanted. */
+/** Returns `current` without the servers that are no longer desired. */
 export function withServersOf(present: Setup, wanted: Setup): Setup {
   const kept = (name: string, servers: Servers): Servers =>
     new Map([...servers].filter(([server]) => wanted.backends.get(name)?.has(server)));

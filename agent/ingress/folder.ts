@@ -1,7 +1,8 @@
 /**
- * The proxy's files, in a folder that is in memory. Only root may read them: the master of a container, not its workers.
+ * The folder with HAProxy's configuration files, certificates and sockets, which is a tmpfs. Only root may read the
+ * files: HAProxy's master process can, its workers cannot. Containers are identified by a sequence number.
  *
- * Never: writes before the folder is known to be a tmpfs, or shows a file half written.
+ * Nothing is written before the folder is known to be a tmpfs, and files are replaced atomically.
  */
 import { existsSync, statSync } from 'node:fs';
 import { chmod, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
@@ -19,7 +20,7 @@ export interface FoundSocket extends MasterSocket {
 export class ProxyFolder {
   readonly #root: string;
   readonly #path: string;
-  /** What this process has written, by file. */
+  /** The content that this process has last written, by file name. */
   readonly #written = new Map<string, string>();
 
   constructor(proxyDir: string) {
@@ -57,7 +58,7 @@ export class ProxyFolder {
   writeCertificate(name: string, pem: string): Promise<void> {
     return this.#replace(certificateFile(name), pem);
   }
-  /** Removes all other certificates of sites. */
+  /** Removes all certificate files except those with these names, and the fallback certificate. */
   async keepCertificates(names: Iterable<string>): Promise<void> {
     const kept = new Set([FALLBACK, ...names]);
     for (const file of await this.#files())
@@ -70,12 +71,12 @@ export class ProxyFolder {
     for (const file of await this.#files()) {
       const socket = masterOf(file);
       const path = this.pathOf(file);
-      const facts = socket && statSync(path, { throwIfNoEntry: false }); // its master may be creating it again
+      const facts = socket && statSync(path, { throwIfNoEntry: false }); // it may be being recreated
       if (socket && facts) found.push({ ...socket, path, identity: `${facts.ino} ${facts.mtimeMs}` });
     }
     return found.sort((a, b) => b.number - a.number);
   }
-  /** Marks a container as told to stop, also for the next swarmd. */
+  /** Records that a container was told to stop, by renaming its socket. So the mark survives a restart of swarmd. */
   async retire(number: number): Promise<void> {
     const path = this.pathOf(masterFile({ number, isRetired: false }));
     if (existsSync(path)) await rename(path, this.pathOf(masterFile({ number, isRetired: true })));

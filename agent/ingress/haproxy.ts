@@ -1,6 +1,7 @@
 /**
- * The node's proxy: creates its parts and runs them in two loops. One talks to HAProxy, and is quick. The other talks to
- * the engine, and may wait for an image for minutes. A watchdog has a proxy that hangs replaced.
+ * The node's reverse proxy. It runs two reconcile loops. The worker controller sends commands to HAProxy, and is fast.
+ * The container loop calls the engine, and may wait minutes for an image. A watchdog detects a hung proxy, which is
+ * then replaced.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
@@ -24,11 +25,11 @@ import { Steering } from './steering.js';
 import { Watchdog } from './watchdog.js';
 
 const RETRY = { first: 1_000, most: 30_000 };
-/** Firewalls change without an event. */
+/** Firewalls change without an event, so they are polled. */
 const LOOK_EVERY: Millis = 60_000;
-/** A user who has opened the ports waits for the problem to end. */
+/** Shorter, because a user who has just opened the ports is waiting for the problem to clear. */
 const LOOK_WHILE_BLOCKED: Millis = 10_000;
-/** The longest delay of a confirmation or a sample by a proxy that is busy or hangs. */
+/** How long a busy or hung proxy may delay an acknowledgement to the manager, or a metrics sample. */
 const PATIENCE: Millis = 3_000;
 const HANGS = `it has not answered for ${limits.proxy_hang_ms / 1000} s, and is being replaced`;
 
@@ -43,11 +44,14 @@ export class Haproxy implements LoadedProxy {
   readonly #containerRounds: BackgroundWorker;
   readonly #backoff: Backoff;
   readonly #watchdog: Watchdog;
-  /** The numbers of the containers that hang, while they are being removed. */
+  /** The sequence numbers of the hung containers that are being removed. */
   readonly #hanging = new Set<number>();
-  /** Aborted when the containers need another look, which must not wait for an image. */
+  /** Aborted when the containers must be reconciled again, so that the loop does not keep waiting for an image. */
   #pulling = new AbortController();
-  /** What the containers were last asked for. Null: nothing yet. Undefined: no proxy. */
+  /**
+   * The image that was last requested from the container loop. Null before the first request; undefined if no proxy is
+   * desired.
+   */
   #image: string | undefined | null = null;
   #version = -1;
   #followed = Promise.resolve();
@@ -55,6 +59,7 @@ export class Haproxy implements LoadedProxy {
   #failure = '';
   #firewall: ProxyStatus['obstacle'] = null;
   #status: ProxyStatus | undefined;
+  /** The last reported ids of the removed tasks that still have open requests. */
   #open: readonly string[] = [];
 
   constructor(host: ProxyHost, records: ProxyRecords, events: ProxyEvents) {
@@ -97,7 +102,7 @@ export class Haproxy implements LoadedProxy {
     }
     if (version !== this.#version) this.#followed = this.#steering.follow();
     this.#version = version;
-    // Also if the last round has found no worker: the engine may have restarted the container since.
+    // Waits even if the last pass has found no worker: the engine may have restarted the container since.
     if (!this.#steering.awaitsEngine) await resolvesWithin(this.#host.clock, PATIENCE, this.#followed);
     this.#tellOpenRequests();
   }
@@ -115,7 +120,10 @@ export class Haproxy implements LoadedProxy {
     return serviceIds.map((id) => this.#steering.latest(id));
   }
 
-  /** No other program can listen on its ports while it does. If one did first, the proxy has failed. */
+  /**
+   * While the proxy listens on its ports, no other program can. If another program took them first, the proxy's state
+   * is `failed`.
+   */
   owns({ port, program }: PortListener): boolean {
     const mayListen = this.#records.proxy !== undefined && this.#status?.state !== 'failed';
     return mayListen && program === 'haproxy' && LISTENED.includes(port);
@@ -158,7 +166,7 @@ export class Haproxy implements LoadedProxy {
     }
   }
 
-  /** It does not wait for the loop of the containers, which may be waiting for this very one. */
+  /** Does not go through the container loop, which may itself be waiting for the hung container. */
   async #replace(number: number): Promise<void> {
     const { log } = this.#host;
     if (this.#hanging.has(number) || this.#stop.signal.aborted) return;

@@ -1,4 +1,7 @@
-/** What a proxy consists of on its host: containers and a folder. This much is needed to find and remove one. */
+/**
+ * The proxy's resources on its host: containers and a folder. This file can find and remove them without loading the
+ * rest of the proxy's code.
+ */
 import { existsSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -21,27 +24,27 @@ export interface ProxyHost {
   log: Log;
 }
 
-/** Its value is the node's id. */
+/** The value of this label is the node's id. */
 export const OWNER_LABEL = 'swarm-ts.proxy.node';
 export const IMAGE_LABEL = 'swarm-ts.proxy.image';
 export const PIN_LABEL = 'swarm-ts.proxy.pin';
 
 export interface ProxyImage {
-  /** As the settings name it. Only another name replaces a container. */
+  /** The image's name in the cluster's settings. Only a change of this name replaces a container. */
   image: string;
-  /** See `ProxyRecord.pinned_image`. */
+  /** The image's reference by digest, or "". See `ProxyRecord.pinned_image`. */
   pin: string;
 }
 
 export interface ProxyContainer extends ProxyImage {
   id: string;
-  /** Each container gets a higher one than those that exist. */
+  /** A sequence number, which is higher than those of the containers that existed at its creation. */
   number: number;
 }
 
 export const containerName = (nodeId: string, number: number): string => `swarm-proxy.${number}.${nodeId}`;
 
-/** Returns the newest first. */
+/** Returns this node's proxy containers, the newest first. */
 export async function proxyContainers({
   engine,
   nodeId,
@@ -56,11 +59,11 @@ export async function proxyContainers({
     .sort((a, b) => b.number - a.number);
 }
 
-/** Open requests get a moment to end. Throws the errors of the engine. */
+/** Open requests get a second to finish. Throws the errors of the engine. */
 export async function removeProxy(host: Pick<ProxyHost, 'engine' | 'nodeId' | 'proxyDir'>): Promise<void> {
   const { engine, proxyDir } = host;
   for (const { id } of await proxyContainers(host)) {
-    await Promise.allSettled([engine.stopContainer(id, 1_000)]); // the removal kills it otherwise
+    await Promise.allSettled([engine.stopContainer(id, 1_000)]); // if this fails, the removal kills it
     await engine.removeContainer(id);
   }
   await removeProxyFolder(proxyDir);

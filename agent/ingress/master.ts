@@ -1,4 +1,7 @@
-/** The first process of a container. It starts the workers, and passes commands to each of them, old ones too. */
+/**
+ * A client of HAProxy's master process in one container. The master starts the worker processes, and forwards commands
+ * to each of them, including old workers that are still draining.
+ */
 import { sleep, type Clock, type Millis } from '../../lib/clock.js';
 import { hasCode, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -14,7 +17,7 @@ export class Master {
   #socket: FoundSocket;
   /** By pid. */
   #workers = new Map<number, Worker>();
-  /** Of the socket at which they were found. */
+  /** Identifies the socket file through which the workers were found. */
   #identity = '';
   #newest: number | undefined;
 
@@ -26,24 +29,27 @@ export class Master {
   get workers(): Worker[] {
     return [...this.#workers.values()];
   }
-  /** The worker that takes new connections. Undefined: the master does not answer, or is told to stop. */
+  /** The worker that accepts new connections. Undefined if the master does not respond, or was told to stop. */
   get serving(): Worker | undefined {
     return this.#newest === undefined || this.#socket.isRetired ? undefined : this.#workers.get(this.#newest);
   }
 
-  /** Finds the workers. If the master is only silent, they may still serve, so they stay known. */
+  /**
+   * Updates the list of workers. If the master merely does not respond, its workers may still serve, so they stay in
+   * the list.
+   */
   async look(socket: FoundSocket): Promise<void> {
     this.#socket = socket;
     try {
       const pids = readWorkers(await this.#ask('show proc'));
-      // The workers of a restarted container have the same pids as those before.
+      // The workers of a restarted container have the same pids as the previous workers.
       const known = socket.identity === this.#identity ? this.#workers : undefined;
       const workers = new Map<number, Worker>();
       for (const pid of pids) {
         const worker = known?.get(pid) ?? (await this.#read(pid));
         if (worker) workers.set(pid, worker);
       }
-      // All at once: whoever looked in between would take a worker for gone.
+      // Assigned together, so that no concurrent reader sees a partial list and takes a worker for gone.
       this.#workers = workers;
       this.#identity = socket.identity;
       this.#newest = pids[0];
@@ -54,10 +60,13 @@ export class Master {
     }
   }
 
-  /** Starts a new worker with the files. Throws PROXY_REFUSED if the one before keeps serving. */
+  /**
+   * Starts a new worker with the current configuration files. Throws PROXY_REFUSED if the previous worker keeps
+   * serving.
+   */
   async reload(signal: AbortSignal): Promise<void> {
     const deadline = this.#clock.monotonic() + limits.proxy_start_ms;
-    // HAProxy 2.6 does not answer this, and refuses connections until it has loaded the files.
+    // HAProxy 2.6 does not respond to this command, and refuses connections until it has loaded the files.
     const said = await this.#ask('reload').catch(() => '');
     for (;;) {
       const [newest] = readWorkers(await this.#ask('show proc').catch(() => ''));
@@ -68,7 +77,10 @@ export class Master {
     }
   }
 
-  /** Returns undefined if the worker does not answer. An old one may end at any moment, which must not hide the others. */
+  /**
+   * Returns undefined if the worker does not respond. An old worker may exit at any moment, which must not hide the
+   * other workers.
+   */
   async #read(pid: number): Promise<Worker | undefined> {
     try {
       return await Worker.read(this.#ask, pid, this.#clock);

@@ -1,4 +1,4 @@
-/** What on the host keeps visitors from the proxy's ports. */
+/** Finds what keeps clients from reaching the proxy's ports on this host: another listening program, or a firewall. */
 import { swarmError } from '../../lib/errors.js';
 import {
   findBlockedPorts,
@@ -13,18 +13,18 @@ import type { Route } from '../../proto/types.js';
 import type { Commands } from '../network/commands.js';
 import { listenersOn } from '../network/listeners.js';
 
-/** As in PortListener. */
+/** In the format of `PortListener.port`, such as "tcp/80". */
 export const LISTENED = Object.values(LISTEN_PORTS).map((port) => `tcp/${port}`);
 
 /** Call it while no proxy serves. Throws PROXY_PORT_TAKEN. */
 export async function assertPortsFree(commands: Commands): Promise<void> {
-  const [taken] = await listenersOn(commands, LISTENED).catch(() => []); // then HAProxy's own complaint must do
+  const [taken] = await listenersOn(commands, LISTENED).catch(() => []); // else HAProxy reports a conflict
   if (!taken) return;
   const program = taken.program === '' ? 'another program' : `the program "${taken.program}"`;
   throw swarmError('PROXY_PORT_TAKEN', { port: taken.port, program });
 }
 
-/** Returns null if the firewall is no obstacle that we know. Throws COMMAND_FAILED. */
+/** Returns null if no firewall that we recognize blocks the ports. Throws COMMAND_FAILED. */
 export async function findFirewallObstacle(
   commands: Commands,
   routes: readonly Route[],

@@ -1,4 +1,7 @@
-/** A proxy whose code is loaded when the node is told to run one, or finds one that it must remove. */
+/**
+ * Stores the managers' records for the proxy, and loads the proxy's code only when the node is told to run a proxy, or
+ * finds a container that it must remove. Changes are ignored until a manager has sent a full set of records.
+ */
 import { messageOf } from '../../lib/errors.js';
 import type { RequestTotals } from '../../model/route/calls.js';
 import type { NetworkChanges } from '../../proto/gen/swarm/v1/NetworkChanges.js';
@@ -57,7 +60,7 @@ export class ProxyOnDemand implements Proxy {
     return removeProxy(this.#host);
   }
 
-  /** The last route may have gone while swarmd was away. */
+  /** The last route may have been removed while swarmd was not running. */
   async #removeLeft(): Promise<void> {
     if ((await proxyContainers(this.#host)).length > 0) await this.#follow();
   }

@@ -1,17 +1,19 @@
 /**
- * Counts held and lost requests in HAProxy's tables. Pure.
+ * Counts, in HAProxy's stick tables, how requests fared while tasks were replaced. A request is "held" if it paused in
+ * the waiting room until its service had a task again, and "lost" if the proxy itself responded with a server error.
+ * Pure.
  *
- * Its statistics cannot tell these: a held request enters its backend twice, and a failure may count on either pass or
- * on both. The tables are never cleared, so no request falls between a reading and a clearing.
+ * HAProxy's statistics cannot provide these counts: a held request enters its backend twice, and a failure may count on
+ * either pass or on both. The tables are never cleared, so no request falls between a reading and a clearing.
  */
 import type { DisruptionCounts } from '../../model/route/calls.js';
 import { commonSection } from './syntax.js';
 
-/** Both are by the names of backends. */
+/** Both stick tables are keyed by backend name. */
 const [TOTALS, UNANSWERED] = ['outcomes', 'unanswered'];
-/** The counters of the first. */
+/** The indexes of the general purpose counters in TOTALS_TABLE. */
 const [SERVED_AFTER_HOLD, VISITOR_ERRORS, TASK_ERRORS] = [0, 1, 2];
-/** Ends the key under which requests in the waiting room are tracked a second time, once they have an answer. */
+/** Requests in the waiting room are tracked a second time, under a key with this suffix, once they have a response. */
 const ANSWERED = '/answered';
 
 export const OUTCOME_TABLES = [
@@ -22,26 +24,29 @@ export const SHOW_OUTCOMES = [TOTALS, UNANSWERED].map((table) => `show table ${t
 
 const increment = (counter: number): string => `set-var(txn.counted) be_name,table_inc_gpc(${counter},${TOTALS})`;
 
-/** Returns lines for the backends of services. `room`: the name of the server that is no task. */
+/**
+ * Returns configuration lines for the backends of services. `waitingRoom` is the name of the backup server that is not
+ * a task.
+ */
 export const countOutcomes = (room: string): string[] => [
   'acl is_second_pass var(txn.visits) -m found',
   `acl is_from_room srv_name -m str ${room}`,
-  // Unlike the last line, these two do not see the proxy's own answers.
+  // Unlike the last rule, these two do not see the responses that the proxy generates itself.
   `http-response ${increment(SERVED_AFTER_HOLD)} if is_second_pass !is_from_room`,
   `http-response ${increment(TASK_ERRORS)} if { status ge 500 } !is_from_room`,
   `http-after-response ${increment(VISITOR_ERRORS)} if { status ge 500 } !is_second_pass`,
 ];
 
-/** Lines for the waiting room. */
+/** Configuration lines for the frontend of the waiting room. */
 export const TRACK_UNANSWERED = [
   `http-request track-sc4 var(txn.backend) table ${UNANSWERED}`,
   `http-response track-sc5 var(txn.backend),concat(${ANSWERED}) table ${UNANSWERED}`,
 ];
 
-/** By the names of backends. */
+/** The counts, by backend name. */
 export type BackendOutcomes = ReadonlyMap<string, Required<DisruptionCounts>>;
 
-/** Reads the answers to SHOW_OUTCOMES. Returns undefined if the worker has no such tables. */
+/** Parses the output of SHOW_OUTCOMES. Returns undefined if the worker has no such tables. */
 export function readOutcomes(text: string): BackendOutcomes | undefined {
   if (!text.includes(`# table: ${TOTALS},`)) return undefined;
   const outcomes = new Map<string, Required<DisruptionCounts>>();
@@ -58,7 +63,7 @@ export function readOutcomes(text: string): BackendOutcomes | undefined {
   return outcomes;
 }
 
-/** Returns what was held and lost between two readings, and what waits at the second. */
+/** Returns the requests that were held and lost between two readings, and those waiting at the second reading. */
 export const subtractOutcomes = (now: BackendOutcomes, before: BackendOutcomes | undefined): BackendOutcomes =>
   new Map(
     [...now].map(([backend, { held, lost, waiting }]) => {

@@ -1,9 +1,9 @@
-/** The files of the proxy's folder. */
+/** The names of the files and sockets in the folder that the agent shares with HAProxy's containers. */
 import type { Scheme } from './setup.js';
 
-/** Containers get a subfolder. Their workers may enter it, but no user of the host can. */
+/** Containers mount a subfolder. HAProxy's workers may enter it, but the parent folder keeps the host's users out. */
 export const sharedFolder = (proxyDir: string): string => `${proxyDir}/shared`;
-/** Where containers see it. */
+/** The path of the shared folder in the containers. */
 export const MOUNTED_AT = '/run/proxy';
 export const inside = (file: string): string => `${MOUNTED_AT}/${file}`;
 
@@ -14,21 +14,24 @@ export const routesFile = (scheme: Scheme): string => `${scheme}.map`;
 export const HOLDS_FILE = 'holds.map';
 export const CERTIFICATES_FILE = 'certificates.list';
 export const certificateFile = (name: string): string => `${name}.pem`;
-/** For clients that name no host, or one without a certificate. */
+/** The certificate for clients that name no host, or a host without a certificate. */
 export const FALLBACK = 'fallback';
 
-/** The newest worker's. A new container gets the listening sockets there. */
+/** The command socket of the newest worker. A new container fetches the listening sockets through it. */
 export const WORKER_SOCKET = 'worker.sock';
 
-/** The newest worker's too. Old workers pass their requests on there. */
+/** The socket on which the newest worker accepts the requests that old workers pass on. */
 export const relayFile = (scheme: Scheme): string => `${scheme}.sock`;
 
-/** The newest worker's waiting room. */
+/** The socket of the newest worker's waiting room, where requests pause while their service has no task. */
 export const WAITING_SOCKET = 'waiting.sock';
-/** The agent listens there for the requests that workers log. */
+/** The socket on which the agent receives the workers' request logs. */
 export const REQUESTS_SOCKET = 'requests.sock';
 
-/** The socket of a container's master is renamed when the container is told to stop. */
+/**
+ * Identifies the socket of a container's master process by the container's sequence number. The socket is renamed
+ * ("retired") when the container is told to stop.
+ */
 export interface MasterSocket {
   number: number;
   isRetired: boolean;

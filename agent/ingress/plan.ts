@@ -1,4 +1,9 @@
-/** From records to the setup that serves them. Pure. */
+/**
+ * Computes HAProxy's desired backends, servers, rules and route maps from the managers' records. Pure.
+ *
+ * In the records, `targets` are the serving tasks, `avoided` the tasks that this node cannot reach, and `gaps` says
+ * since when a service has been waiting for a task. During a gap, its backends hold requests until a deadline.
+ */
 import type { Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
 import { limits } from '../../lib/limits.js';
@@ -24,7 +29,7 @@ import { weigh } from './weights.js';
 
 type Records = Pick<ProxyRecords, 'proxy' | 'services' | 'targets' | 'avoided' | 'gaps'>;
 
-/** `certified`: the hosts for which the proxy has a certificate. */
+/** `certifiedHosts` are the hosts for which the proxy has a certificate. */
 export function plan(
   { proxy, services, targets, avoided, gaps }: Records,
   certified: Pick<ReadonlySet<string>, 'has'>,
@@ -65,7 +70,7 @@ export function plan(
     for (const route of service.routes) {
       const { host } = route;
       const isPlain = !secured.has(host);
-      // The backend stays during maintenance, so that neither its beginning nor its end needs a reload.
+      // The backend stays during maintenance, so that neither the start nor the end of maintenance needs a reload.
       const usual = leadsToTasks(route) ? backendFor(service, route) : answer('redirect', route.redirect);
       const page = pages.get(host);
       const [path, destination] = page === undefined ? [route.path, usual] : ['', page];
@@ -87,7 +92,7 @@ export function plan(
 const maintenanceAnswer = (page: string): string =>
   answer('maintenance', Buffer.from(page || maintenancePage()).toString('base64'));
 
-/** Tasks change far more often than the records of their services. */
+/** Rules are cached, since tasks change far more often than the records of their services. */
 const knownRules = new WeakMap<RoutedService, ReadonlyMap<Route, Rules | undefined>>();
 
 function rulesByRoute(service: RoutedService): ReadonlyMap<Route, Rules | undefined> {
@@ -101,7 +106,7 @@ function rulesByRoute(service: RoutedService): ReadonlyMap<Route, Rules | undefi
   return rules;
 }
 
-/** Leaves out the avoided tasks, if another one may get requests. */
+/** Omits the unreachable tasks, provided that another task can take the requests. */
 function preferred(targets: RouteTarget[], service: RoutedService, avoided: ReadonlySet<string>): RouteTarget[] {
   const reachable = targets.filter(({ key }) => !avoided.has(key));
   return reachable.some(({ canary }) => !canary || service.canary_percent !== 0) ? reachable : targets;
@@ -116,6 +121,6 @@ function serversOf(targets: readonly RouteTarget[], service: RoutedService, rout
   );
 }
 
-/** All nodes must come to the same setup, in whatever order they have got the records. */
+/** All nodes must compute the same configuration, in whatever order they have received the records. */
 const byKey = <Record extends { key: string }>(records: ReadonlyMap<string, Record>): Record[] =>
   [...records.values()].sort((a, b) => (a.key < b.key ? -1 : 1));

@@ -1,4 +1,4 @@
-/** What the agent needs from the node's proxy. */
+/** The agent's interface to the node's reverse proxy (HAProxy). */
 import type { RequestTotals } from '../../model/route/calls.js';
 import type { LogLine } from '../../proto/gen/swarm/v1/LogLine.js';
 import type { LogOrigin } from '../../proto/gen/swarm/v1/LogOrigin.js';
@@ -9,32 +9,35 @@ import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
 
 export interface Proxy {
   /**
-   * Call it when the kernel has the endpoints of these changes. Resolves when each task that they remove gets no new
-   * requests, or is reported as having open ones. Never rejects, and waits for no container or image.
+   * Call it once the endpoints in `changes` are programmed in the kernel. Resolves when each removed task gets no new
+   * requests, or has been reported as having open requests. Never rejects, and never waits for a container or an image.
    */
   update(changes: NetworkChanges, kind: 'full' | 'increment'): Promise<void>;
   /** These tasks get new requests only if no other task of their service can. */
   avoid(taskIds: ReadonlySet<string>): void;
-  /** Undefined: the node runs none. */
+  /** Undefined if the node runs no proxy. */
   readonly status: ProxyStatus | undefined;
-  /** Returns what was answered since the last call. */
+  /** Returns the request counts since the last call. */
   sample(): Promise<RequestSample[]>;
-  /** Returns what these services have answered since the sample before the last, in their order. Changes no sample. */
+  /**
+   * Returns the request counts of these services, in the same order, since the sample before the last. Does not affect
+   * the samples.
+   */
   latest(serviceIds: readonly string[]): Promise<RequestTotals[]>;
-  /** Whether this listener of the host is the proxy. */
+  /** Whether this listening socket of the host belongs to the proxy. */
   owns(listener: PortListener): boolean;
-  /** Stops all work. The proxy keeps serving. */
+  /** Stops managing the proxy. Its container keeps serving. */
   stop(): Promise<void>;
-  /** Ends the proxy, and removes its files. Call it after `stop`. */
+  /** Removes the proxy's containers and files. Call it after `stop`. */
   remove(): Promise<void>;
 }
 
 export interface ProxyEvents {
   /** Called when `status` has changed. */
   onStatus: () => void;
-  /** Called when they have changed. See the message OpenRequests. */
+  /** Called when the set of removed tasks that still have open requests has changed. See the message OpenRequests. */
   onOpenRequests: (taskIds: readonly string[]) => void;
-  /** Called with the requests that the routes of a service have logged. Their timestamps only rise. */
+  /** Called with the request log lines of a service's routes. Their timestamps only increase. */
   onRequests: (
     service: Pick<LogOrigin, 'service_id' | 'service_name' | 'stack'>,
     lines: Pick<LogLine, 'timestamp' | 'data'>[],
@@ -43,8 +46,8 @@ export interface ProxyEvents {
 
 export type CreateProxy = (events: ProxyEvents) => Proxy;
 
-/** A proxy that follows records which somebody else keeps. */
+/** The part of the proxy that is loaded on demand. It reads records that its creator keeps up to date. */
 export interface LoadedProxy extends Omit<Proxy, 'update' | 'avoid' | 'remove'> {
-  /** Like `Proxy.update`, after the records have changed. */
+  /** Like `Proxy.update`, but the caller has already changed the records. */
   follow(): Promise<void>;
 }

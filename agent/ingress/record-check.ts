@@ -1,6 +1,6 @@
 /**
- * Checks the records of a proxy. Their values end up in HAProxy's files and commands, so they may have only characters
- * that are no syntax there. Pure.
+ * Validates the records that the managers send for the proxy. Their values end up in HAProxy's files and commands, so
+ * they must not contain characters that are syntax there. Pure.
  */
 import { limits } from '../../lib/limits.js';
 import { hostProblem, routeProblem } from '../../model/route/check.js';
@@ -33,13 +33,13 @@ export const routeCheck: Check<Route> = (route, field) => {
 export const pageCheck = bytes(limits.maintenance_page_bytes_max);
 export const thumbprintCheck = rule('a thumbprint in base64url', (text: string) => /^[\w-]{0,128}$/.test(text));
 
-/** Its fault shows no hash. */
+/** The reported error contains no password hash. */
 export const usersCheck: Check<UserList> = ({ secret_id, users }, field) =>
   users.every((user) => userProblem(user) === undefined)
     ? undefined
     : { field, value: shown(secret_id), expected: 'a list of names with hashes' };
 
-/** Its routes and users are checked one by one. */
+/** The service's routes and user lists are checked separately, one by one. */
 export const serviceCheck = fields<Omit<RoutedService, '_canary_percent'>>({
   key: id,
   name: anything,
@@ -65,7 +65,7 @@ const BLOCK = /-----BEGIN (CERTIFICATE|(?:RSA |EC )?PRIVATE KEY)-----([A-Za-z\d+
 
 /**
  * Returns only the certificates and the key, in lines of equal length: an empty line would end the command that carries
- * them. Returns undefined if one of them is missing, or if they are too large for a command.
+ * them. Returns undefined if the key or a certificate is missing, or if they are too large for a command.
  */
 export function plainPem(pem: string): string | undefined {
   const blocks = [...pem.matchAll(BLOCK)].map(([, label = '', body = '']) => {

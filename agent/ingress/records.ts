@@ -1,4 +1,8 @@
-/** The records of this node's proxy, in memory only. What cannot be used is left out, without an effect on the rest. */
+/**
+ * The in-memory copy of the records that the managers send for this node's proxy: its settings, the services with
+ * routes, their serving tasks ("targets") and the certificates. An invalid record is omitted, without affecting the
+ * others.
+ */
 import { createHash } from 'node:crypto';
 import type { Clock, Millis } from '../../lib/clock.js';
 import { addressPart } from '../../lib/ip.js';
@@ -22,16 +26,16 @@ import {
 } from './record-check.js';
 
 export interface Certificate {
-  /** Changes with the host and the content. */
+  /** A digest of the host and the content. */
   name: string;
-  /** Undefined: it cannot be used, so the host keeps the certificate that it has. */
+  /** Undefined if the PEM is invalid. The host then keeps its current certificate. */
   pem: string | undefined;
 }
 
-/** Returns false for a fault, and notes it. */
+/** Takes the result of a check. Records the error, if there is one, and returns whether the check has passed. */
 type Passes = (fault: Fault | undefined) => boolean;
 
-/** The usable records of one kind, by key. */
+/** The valid records of one kind, by key. */
 class Table<Told extends { key: string }, Used> extends Map<string, Used> {
   readonly faults = new Map<string, Fault>();
   readonly #admit: (record: Told, passes: Passes) => Used | undefined;
@@ -105,7 +109,7 @@ export class ProxyRecords {
     return new Map(waiting.map(({ key }) => [key, this.#gaps.get(key) ?? Math.round(this.#clock.now())]));
   }
 
-  /** Returns whether that is a change. */
+  /** Sets the tasks that this node cannot reach. Returns whether the set has changed. */
   avoid(taskIds: ReadonlySet<string>): boolean {
     if (taskIds.size === this.#avoided.size && [...taskIds].every((id) => this.#avoided.has(id))) return false;
     this.#avoided = taskIds;
@@ -113,22 +117,26 @@ export class ProxyRecords {
     return true;
   }
 
-  /** Rises with each change. */
+  /** Increases with each change. */
   get version(): number {
     return this.#version;
   }
-  /** Undefined: the node must run no proxy. */
+  /** The proxy's settings. Undefined if the node must not run a proxy. */
   get proxy(): ProxyRecord | undefined {
     return this.#proxies.get('proxy');
   }
-  /** The key of each is the id of its service. */
+  /** The services with routes, by service id. */
   get services(): ReadonlyMap<string, RoutedService> {
     return this.#servicesById;
   }
+  /** The serving tasks, by task id. */
   get targets(): ReadonlyMap<string, RouteTarget> {
     return this.#targets;
   }
-  /** Since when each service that expects a task has had none, by its id. */
+  /**
+   * A gap is a period in which a service expects a task but has no serving task. Maps the service's id to the start of
+   * its gap.
+   */
   get gaps(): ReadonlyMap<string, Millis> {
     return this.#gaps;
   }
@@ -140,7 +148,7 @@ export class ProxyRecords {
   get avoided(): ReadonlySet<string> {
     return this.#avoided;
   }
-  /** Whether any route does. */
+  /** Whether any route logs requests. */
   get logsRequests(): boolean {
     return [...this.#services.values()].some(({ routes }) => routes.some((route) => route.log_requests));
   }
@@ -148,11 +156,14 @@ export class ProxyRecords {
   get certificates(): ReadonlyMap<string, Certificate> {
     return this.#certificates;
   }
-  /** This node's last known address in the ingress network. "": it has had none. */
+  /**
+   * This node's last known address in the ingress network, from which the proxy connects to tasks. "" if it never had
+   * one.
+   */
   get source(): string {
     return this.#source;
   }
-  /** One line for each record that is not used, or only in part. */
+  /** One line for each record that is wholly or partly invalid. */
   get problems(): string[] {
     const tables = { settings: this.#proxies, service: this.#services, task: this.#targets, host: this.#certificates };
     return Object.entries(tables).flatMap(([what, { faults }]) =>
@@ -169,7 +180,7 @@ function admitProxy(record: ProxyRecord, passes: Passes): ProxyRecord {
     ...record,
     trusted_networks: networks.filter((network) => passes(subnet(network, 'trusted network'))),
     acme_thumbprint: passes(thumbprintCheck(thumbprint, 'account')) ? thumbprint : '',
-    // The host stays closed, with the usual page.
+    // If a custom page is invalid, the host stays in maintenance, with the default page.
     maintenance: record.maintenance.map((one) => (passes(pageCheck(one.page, 'page')) ? one : { ...one, page: '' })),
   };
 }
@@ -177,7 +188,8 @@ function admitProxy(record: ProxyRecord, passes: Passes): ProxyRecord {
 function admitService(record: RoutedService, passes: Passes): RoutedService | undefined {
   if (!passes(serviceCheck(record, ''))) return undefined;
   const refused = new Set(record.routes.filter((route) => !passes(routeCheck(route, 'route'))));
-  // Its other routes would get the requests of a guarded one.
+  // Without an invalid route that restricts access, the service's other routes would get that route's requests
+  // unchecked.
   if ([...refused].some(isGuarded)) return undefined;
   return {
     ...record,

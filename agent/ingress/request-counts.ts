@@ -1,4 +1,8 @@
-/** Sums up the figures of all workers for each service, and for its canaries. */
+/**
+ * Sums up the request statistics of all HAProxy workers for each service, and for its canary tasks. A period is the
+ * time between two metrics samples. A held request is one that paused in the waiting room while its service had no
+ * task.
+ */
 import type { Millis } from '../../lib/clock.js';
 import type { RequestTotals, DisruptionCounts } from '../../model/route/calls.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
@@ -8,17 +12,17 @@ import type { ProxyRecords } from './records.js';
 import { backendOf, serverOf } from './setup.js';
 import { WAITING_ROOM } from './waiting-room.js';
 
-/** What one worker has counted since it was last asked. */
+/** What one worker has counted since it was last read. */
 export interface WorkerCounts {
   rows: readonly Row[];
-  /** Undefined: its HAProxy or its settings are too old. */
+  /** The held and lost requests. Undefined if the worker's version or configuration is too old to count them. */
   outcomes?: BackendOutcomes;
 }
 
 interface Sums {
   requests: number;
   errors: number;
-  /** Answers of tasks, and the milliseconds that they took together. */
+  /** The number of responses from tasks, and the sum of their latencies. */
   answers: number;
   waited: Millis;
 }
@@ -28,14 +32,15 @@ const UNDISTURBED: Required<DisruptionCounts> = { held: 0, lost: 0, waiting: 0 }
 
 export class RequestCounts {
   readonly #records: Pick<ProxyRecords, 'services' | 'targets'>;
-  /** By service. */
+  /** By service id. */
   #sums = new Map<string, Record<'all' | 'canaries', Sums>>();
-  /** The same, of the period before. */
   #before = new Map<string, Record<'all' | 'canaries', Sums>>();
-  /** The services of tasks that were canaries when they were last seen in this period. They may be removed by now. */
+  /**
+   * The service id of each task that was a canary when last seen in this period. The task may have been removed since.
+   */
   #canaries = new Map<string, string>();
   #since: Millis;
-  /** By service. No period ends these. */
+  /** Held and lost requests, by service id. These counts are cumulative: a new period does not reset them. */
   readonly #disrupted = new Map<string, Required<DisruptionCounts>>();
 
   constructor(records: Pick<ProxyRecords, 'services' | 'targets'>, now: Millis) {
@@ -51,7 +56,7 @@ export class RequestCounts {
     }
   }
 
-  /** Takes one reading of all workers. */
+  /** Adds one reading of all workers. */
   add(workers: readonly WorkerCounts[]): void {
     for (const [serviceId, counted] of this.#disrupted) this.#disrupted.set(serviceId, { ...counted, waiting: 0 });
     for (const { rows, outcomes } of workers) {
@@ -85,20 +90,20 @@ export class RequestCounts {
     });
   }
 
-  /** Returns a service's figures of this period and the one before. It does not end the period. */
+  /** Returns a service's totals of the current and the previous period, without ending the current period. */
   latest(serviceId: string): RequestTotals {
     const sums = nothing();
     for (const period of [this.#before, this.#sums]) addTo(sums, period.get(serviceId)?.all ?? {});
     return { ...possible(sums), disrupted: this.#disrupted.get(serviceId) ?? UNDISTURBED };
   }
 
-  /** Returns the samples since the last call. */
+  /** Ends the current period, and returns its samples. */
   take(now: Millis): RequestSample[] {
     const seconds = (now - this.#since) / 1000;
     const withCanaries = new Set(this.#canaries.values());
     const samples = [...this.#records.services.keys()].flatMap((serviceId) => {
       const { all, canaries } = this.#sums.get(serviceId) ?? { all: nothing(), canaries: nothing() };
-      // An answer that breaks off counts as a failure of its server, but has the status with which it began.
+      // An aborted response counts as a failure of its server, but the backend counts the status with which it began.
       const surplus = Math.max(0, canaries.errors - all.errors);
       addTo(canaries, { requests: -surplus, errors: -surplus });
       const sample = (canary: boolean, { requests, errors, answers, waited }: Sums): RequestSample => ({
@@ -117,13 +122,19 @@ export class RequestCounts {
   }
 }
 
-/** The errors of a backend that none of its servers has sent are the proxy's own. A held request may fail twice. */
+/**
+ * For workers that do not count held and lost requests. The errors of a backend that none of its servers has sent come
+ * from the proxy itself. A held request may fail twice.
+ */
 function estimateOutcome({ backend, server, answers, errors }: Row): [string, Required<DisruptionCounts>] {
   const held = server === WAITING_ROOM ? answers - errors : 0;
   return [backend, { held, lost: server === undefined ? errors : -errors, waiting: 0 }];
 }
 
-/** A server counts an answer when it begins, and a backend when it ends, which may be in the next period. */
+/**
+ * Makes the totals consistent. A server counts a response when it begins, and a backend when it ends, which may be in
+ * the next period.
+ */
 const possible = ({ requests, errors }: RequestTotals): RequestTotals => ({
   requests: Math.max(0, requests, errors),
   errors: Math.max(0, errors),

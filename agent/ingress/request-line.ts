@@ -1,8 +1,9 @@
 /**
- * From what HAProxy reports of a request to the line that is kept. Pure.
+ * Defines the report (log message) that HAProxy sends for each logged request, and converts a report to a line of the
+ * request log. Pure.
  *
- * The query and the headers never leave HAProxy, except for the host. What a visitor has written comes as hex, so it
- * cannot add a field or a line.
+ * The query and the headers never leave HAProxy, except for the host. Text that the client controls is hex-encoded, so
+ * it cannot inject a field or a line.
  */
 import type { Millis } from '../../lib/clock.js';
 import { shortId } from '../../lib/human.js';
@@ -13,10 +14,10 @@ import { WAITING_ROOM } from './waiting-room.js';
 const [METHOD_BYTES_MAX, HOST_BYTES_MAX, PATH_BYTES_MAX] = [32, 253, limits.request_log_path_bytes_max];
 export const REPORT_BYTES_MAX = 2 * (METHOD_BYTES_MAX + HOST_BYTES_MAX + PATH_BYTES_MAX) + 512;
 
-/** One byte more shows that there was more. */
+/** Takes one byte more than `maxBytes`, which reveals that the value was truncated. */
 const hex = (sample: string, most: number): string => `%[${sample},bytes(0,${most + 1}),hex]`;
 
-/** settings-file.ts sets its variables. */
+/** HAProxy's `log-format`. The frontends in settings-file.ts set the variables. */
 export const REPORT_FORMAT = [
   'request %[var(txn.to),field(3,|)] %[date(0,ms)] %ci',
   hex('var(txn.method)', METHOD_BYTES_MAX),
@@ -27,7 +28,7 @@ export const REPORT_FORMAT = [
 
 const REPORT = /^request (\S+) (\d{13}) ([\da-f.:]+) (\S+) (\S+) (\S+) (-?\d+) (\d+) (-?\d+) ([\w-])[\w-] (\S+)$/;
 
-/** By the first letter of HAProxy's state at the end. */
+/** By the first letter of HAProxy's termination state. */
 const ENDS = new Map([
   ['C', 'the visitor left'],
   ['c', 'the visitor timed out'],
@@ -37,7 +38,7 @@ const ENDS = new Map([
 
 export interface LoggedRequest {
   serviceId: string;
-  /** When it ended. */
+  /** When the request ended. */
   at: Millis;
   /** Printable ASCII. */
   text: string;
@@ -62,12 +63,12 @@ export function readRequest(report: string): LoggedRequest | undefined {
   return { serviceId, at: Number(at), text };
 }
 
-/** Other bytes than those of printable ASCII are written as in a URL. */
+/** Bytes outside printable ASCII are percent-encoded. */
 function printable(hexDigits = '', most: number): string {
   const bytes = Buffer.from(hexDigits, 'hex');
   const escape = (byte: string): string => `%${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`;
   return bytes.toString('latin1', 0, most).replace(/[^!-~]/g, escape) + (bytes.length > most ? '...' : '');
 }
 
-/** Java's servers put the id of a session into the path, as in "/cart;jsessionid=1A2B". */
+/** Java servers put the session id into the path, as in "/cart;jsessionid=1A2B". */
 const withoutValues = (path: string): string => path.replace(/[?#].*/, '').replace(/;[^/]*/g, ';...');

@@ -1,7 +1,8 @@
 /**
- * Takes the requests that HAProxy's workers report, and passes them on to be kept. It listens only while a route logs.
+ * Receives the request logs of HAProxy's workers on a Unix socket, and passes the lines on to be stored. It listens
+ * only while a route logs requests.
  *
- * Never: makes a request wait. Workers hold their reports in a ring, and drop what does not fit.
+ * It never delays a request: workers buffer their reports in a ring, and drop what does not fit.
  */
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
@@ -19,6 +20,7 @@ import type { ProxyEvents } from './proxy.js';
 import type { ProxyRecords } from './records.js';
 import { readRequest, REPORT_BYTES_MAX, type LoggedRequest } from './request-line.js';
 
+/** A report that is older than the last one by more than this means that the clock was set back. */
 const DISORDER_MAX: Millis = 5_000;
 
 export interface RequestLogOptions {
@@ -42,12 +44,15 @@ export class RequestLog {
     options.signal.addEventListener('abort', () => this.#close());
   }
 
-  /** "": none. */
+  /** "" if there is no problem. */
   get problem(): string {
     return this.#problem;
   }
 
-  /** Starts or stops listening, as the records and the folder allow. Never rejects. Calls must not overlap. */
+  /**
+   * Starts or stops listening, depending on whether a route logs and the folder exists. Never rejects. Calls must not
+   * overlap.
+   */
   async follow(): Promise<void> {
     const { records, folder, signal } = this.#options;
     if (this.#wanted.version !== records.version)
@@ -76,7 +81,7 @@ export class RequestLog {
         const reports = `${rest}${String(chunk)}`.split('\n');
         rest = reports.pop()?.slice(0, REPORT_BYTES_MAX) ?? '';
         this.#keep(reports.flatMap((report) => readRequest(report) ?? []));
-        await nextTurn(); // a flood leaves the other work its turns
+        await nextTurn(); // so that a flood does not block other work
       }
     } catch (error) {
       this.#options.log.debug({ err: messageOf(error) }, 'a request log of the proxy has ended');
@@ -95,7 +100,10 @@ export class RequestLog {
     }
   }
 
-  /** Readers continue after the last time that they have. But HAProxy's threads report in any order. */
+  /**
+   * Returns increasing timestamps, since readers resume after the last timestamp that they have seen. HAProxy's threads
+   * report in any order.
+   */
   #stampFor(at: Millis): Stamp {
     const stamp = stampAt(at);
     const isClockSetBack = stampAt(at + DISORDER_MAX) < this.#last;

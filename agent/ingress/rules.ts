@@ -1,6 +1,7 @@
 /**
- * The rules of a route as lines of its backend. So they cost other routes nothing, and no worker can have the backend
- * without them. Pure.
+ * Translates the rules of a route (allowed networks, rate limit, passwords, path stripping, retries) to lines of its
+ * HAProxy backend. In the backend, they cost other routes nothing, and no worker can have the backend without its
+ * rules. Pure.
  */
 import { createHash } from 'node:crypto';
 import { limits } from '../../lib/limits.js';
@@ -16,19 +17,22 @@ import { section, text } from './syntax.js';
 
 type Part = Pick<Rules, 'lines'> & Partial<Pick<Rules, 'sections'>>;
 
-/** `guarded`: the guarded routes of its service at its host. Returns undefined if the route needs no rules. */
+/**
+ * `guardedRoutes` are the routes of the same service and host that restrict access, by address, password or rate.
+ * Returns undefined if the route needs no rules.
+ */
 export function rulesOf(route: Route, guarded: readonly Route[], lists: readonly UserList[]): Rules | undefined {
   const { allow, rate, users, strip_path, retry, hold_off, path } = route;
   const neighbours = guarded.filter((other) => other !== route && other.port === route.port);
   const parts: (Part | false | null)[] = [
     allow.length > 0 && allowing(allow),
-    // Before the passwords, so that it also limits guesses.
+    // Before the passwords, so that the rate limit also applies to password guesses.
     rate && limiting(rate, routeKey(route)),
     users && admitting(lists.find(({ secret_id }) => secret_id === users.secret_id)?.users ?? []),
     strip_path && stripping(path),
     neighbours.length > 0 && refusingDetours(pathAtTasks(route), neighbours.map(pathAtTasks)),
     retry && RETRYING,
-    // Other routes to this port may hold, so it needs a backend of its own.
+    // Other routes to this port may hold requests while the service has no task, so this route needs its own backend.
     hold_off && { lines: ['# holds no requests'] },
   ];
   const used = parts.flatMap((part) => part || []);
@@ -49,13 +53,13 @@ const allowing = (networks: readonly string[]): Part => ({
   ],
 });
 
-/** With IPv6, one visitor has a whole network. */
+/** With IPv6, one client has a whole /64 network. */
 const VISITOR = 'src,ipmask(32,64)';
 
 const counting = (key: string, seconds: number): string =>
   `stick-table type ${key} size ${limits.route_visitors_max} expire ${2 * seconds}s store gpc0_rate(${seconds}s)`;
 
-/** Refused requests do not count, so a visitor who is too fast still gets the allowed number. */
+/** Rejected requests do not count, so a client that is too fast still gets the allowed number. */
 const limiting = ({ requests, seconds }: RateLimit, route: string): Part => ({
   lines: [
     `description ${route}`, // each route has a backend of its own, and so its own counts
@@ -69,13 +73,13 @@ const limiting = ({ requests, seconds }: RateLimit, route: string): Part => ({
 const tooMany = (what: string, seconds: number): string =>
   `${text(429, `Too many ${what}. Try again later.`)} hdr retry-after ${seconds}`;
 
-/** Of several such headers, HAProxy checks the first. */
+/** If there are several Authorization headers, HAProxy checks the first. */
 const LOGIN = 'req.fhdr(authorization,1),sha2(256)';
 const WRONG_PASSWORDS = 'wrong_passwords';
 
 /**
- * HAProxy would hash the password for each request, which takes milliseconds. So it remembers a digest of each header
- * that has passed, and tries only a few wrong passwords from one visitor.
+ * HAProxy would hash the password for each request, which takes milliseconds. So these rules cache a digest of each
+ * accepted header, and allow each client only a few wrong passwords.
  */
 function admitting(users: readonly SiteUser[]): Part {
   if (users.length === 0)
@@ -116,7 +120,7 @@ function admitting(users: readonly SiteUser[]): Part {
   };
 }
 
-/** Returns one word of a configuration that stands for exactly this text. */
+/** Escapes text so that HAProxy's configuration parser reads it as exactly one literal word. */
 const escaped = (word: string): string =>
   Buffer.from(word)
     .toString('latin1')
@@ -126,10 +130,16 @@ const stripping = (path: string): Part => ({
   lines: [`http-request set-path %[path,regsub(^${path}/?,/)]`, `http-request set-header x-forwarded-prefix ${path}`],
 });
 
-/** What some server may make of a path: it ignores case, parameters after ";" and repeated slashes, or ends it at "?". */
+/**
+ * Normalizes a path as some servers do: they ignore case, parameters after ";" and repeated slashes, or end the path at
+ * "?".
+ */
 const AS_READ = String.raw`url_dec,lower,regsub(";[^/]*",/,g),regsub("[/\x5c?#\x01-\x1f]+",/,g),concat(,,/)`;
 
-/** The proxy chooses routes by the path as it is written. So it refuses paths that tasks may read as those of a neighbour. */
+/**
+ * The proxy chooses a route by the path as it is written. A client could bypass a guarded route with a path that only
+ * the task normalizes to that route's path, so such paths are rejected.
+ */
 function refusingDetours(own: string, guarded: readonly string[]): Part {
   const below = guarded.map((path) => `${path.toLowerCase()}/`).filter((path) => path.length > own.length + 1);
   const detours = [
@@ -139,7 +149,7 @@ function refusingDetours(own: string, guarded: readonly string[]): Part {
   return {
     lines: [
       `http-request set-var(txn.read) 'path,${AS_READ}'`,
-      // A proxy in the task may decode it before the program does.
+      // A proxy inside the task may decode the path once more before the application does.
       `http-request set-var(txn.reread) 'var(txn.read),${AS_READ}' if { var(txn.read) -m sub % }`,
       'acl detour path -m sub %00 %2500',
       ...['txn.read', 'txn.reread'].flatMap((name) => detours.map((match) => `acl detour var(${name}) ${match}`)),

@@ -1,4 +1,10 @@
-/** The part of HAProxy's configuration that changes only with a reload. It is valid from HAProxy 2.6 on. Pure. */
+/**
+ * Builds the part of HAProxy's configuration that changes only with a reload: global settings, defaults and frontends.
+ * It is valid from HAProxy 2.6 on. Pure.
+ *
+ * A frontend looks up a request's route in a map, and stores the destination "backend|argument|service to log for" in
+ * `txn.to`. After a reload, an old worker hands its requests over to the newest worker through a Unix socket.
+ */
 import { createHash } from 'node:crypto';
 import { limits } from '../../lib/limits.js';
 import { LISTEN_PORTS } from '../../model/route/ports.js';
@@ -23,7 +29,7 @@ const WORKER_USER = 99;
 
 export interface SettingsFile {
   text: string;
-  /** A worker shows it as its description. */
+  /** A hash of the text. A worker reports it as its `description`, which shows what the worker has loaded. */
   digest: string;
 }
 
@@ -54,13 +60,13 @@ const GLOBAL = [
   'stats timeout 1m',
   // Otherwise a program of the host could listen on the same ports, and get a part of the connections.
   'noreuseport',
-  // HAProxy takes memory for each file that it may open, and some engines allow a billion.
+  // HAProxy reserves memory for each file that it may open, and some engines allow a billion.
   'fd-hard-limit 262144',
   `hard-stop-after ${limits.proxy_old_worker_ms}ms`,
   `mworker-max-reloads ${limits.proxy_old_workers_max}`,
   'ssl-default-bind-options ssl-min-ver TLSv1.2',
   'ssl-load-extra-files none',
-  // All headers must fit into one buffer, with the URL, our own headers and HAProxy's notes about each.
+  // All headers must fit into one buffer, with the URL, our own headers and HAProxy's metadata for each header.
   `tune.bufsize ${limits.route_header_bytes + 8192}`,
   `tune.http.maxhdr ${limits.route_headers + 56}`,
   ...sinceVersion('3.0', ['tune.stick-counters 6']),
@@ -68,14 +74,14 @@ const GLOBAL = [
 
 const DEFAULTS = [
   'mode http',
-  // Unless a route says otherwise, only a request that was not sent is tried again, each time with another task.
+  // Unless a route says otherwise, only a request that was not sent is retried, each time with another task.
   'timeout connect 500ms',
   'retries 5',
   'retry-on conn-failure',
   'option redispatch 1',
   'timeout http-request 10s',
   'option http-ignore-probes',
-  // Longer than the minute for which balancers commonly keep their connections.
+  // Longer than the minute for which load balancers commonly keep their connections.
   'timeout http-keep-alive 75s',
   'timeout client 75s',
   'timeout client-fin 30s',
@@ -85,7 +91,7 @@ const DEFAULTS = [
   'option idle-close-on-response',
 ];
 
-/** A worker never waits for its ring. If that is full, lines are lost. */
+/** A worker never waits for its ring buffer. If the buffer is full, lines are lost. */
 const RING = [
   'format raw',
   `maxlen ${REPORT_BYTES_MAX}`,
@@ -95,7 +101,10 @@ const RING = [
   `server agent unix@${inside(REQUESTS_SOCKET)}`,
 ];
 
-/** Broken connections have the level `info`, and so are left out. HAProxy builds no line for a silent request. */
+/**
+ * Broken connections have the level `info`, and so are not logged. HAProxy builds no line for a request with the level
+ * `silent`.
+ */
 const logging = (condition = ''): string[] => [
   `log ring@requests len ${REPORT_BYTES_MAX} local0 notice`,
   `log-format "${REPORT_FORMAT}"`,
@@ -106,12 +115,12 @@ const logging = (condition = ''): string[] => [
   'http-request set-var(txn.method) method if logged',
 ];
 
-/** The backends of services follow in the next file. */
+/** The defaults for the backends of services, which follow in the next configuration file. */
 const forServices = ({ source }: Settings): string[] => [
-  // Every node has the same gateway address, so a task's answer to that would stay on the task's node.
+  // Every node has the same gateway address, so a task's response to that address would stay on the task's node.
   ...(source === '' ? [] : [`source ${source}`]),
   `http-error status 503 content-type text/plain string "${UNAVAILABLE}\\n"`,
-  // Ends the wait for a task whose node has died, even if no manager says so.
+  // TCP keepalives end the wait for a task whose node has died, even if no manager reports that.
   'option srvtcpka',
   'srvtcpka-idle 10s',
   'srvtcpka-intvl 3s',
@@ -122,15 +131,18 @@ const forServices = ({ source }: Settings): string[] => [
 
 /**
  * When a reused connection breaks, HAProxy tells the client that its request was not processed, and browsers repeat it.
- * So a request that may change something gets a new connection, whose end is a 502. Connections with a type of service,
- * even the usual 0, have a pool of their own, and "close" keeps that pool empty.
+ * So a request other than GET or HEAD gets a new connection, whose failure causes a 502. Connections with an explicit
+ * IP type of service, even the usual 0, have their own pool, and "connection: close" keeps that pool empty.
  */
 const SENT_ONCE = [
   'http-request set-bc-tos 0 if !METH_GET',
   'http-request set-header connection close if !METH_GET !{ req.hdr(upgrade) -m found }',
 ];
 
-/** The table of open WebSockets and event streams, by the paths of their servers. These never end by themselves. */
+/**
+ * The stick table that counts open WebSockets and event streams, by "backend/server". Such streams never end by
+ * themselves.
+ */
 export const STREAMS = 'streams';
 const COUNTING_STREAMS = [
   'acl has_events res.hdr(content-type) -m beg -i text/event-stream',
@@ -151,7 +163,7 @@ function frontend(scheme: Scheme, settings: Settings): string[] {
     `http-request ${text(200, 'ok')} if { var(txn.path) -m str ${HEALTH_PATH} }`,
     ...(trustedNetworks.length > 0 ? behindBalancers(scheme, trustedNetworks) : forwarding(scheme)),
     ...routing(scheme, settings),
-    // The newest worker logs what is passed to it.
+    // A request that is handed over is logged by the newest worker.
     ...(logsRequests ? logging(` !{ var(${HANDED_OVER}) -m found }`) : []),
     ...relayWhileHeld(scheme, BACKEND),
     `use_backend to_newest_${scheme} if { var(${HANDED_OVER}) -m found }`,
@@ -161,13 +173,13 @@ function frontend(scheme: Scheme, settings: Settings): string[] {
 
 const toNewest = (scheme: Scheme): string[] => [
   'option http-server-close',
-  // The newest worker knows the route's timeout.
+  // The newest worker applies the route's timeout.
   `timeout server ${limits.route_timeout_ms_max}ms`,
   `timeout tunnel ${limits.route_timeout_ms_max}ms`,
   `server newest unix@${inside(relayFile(scheme))} send-proxy-v2`,
 ];
 
-/** The old worker has set the headers. */
+/** The old worker has already set the forwarding headers. */
 const fromOld = (scheme: Scheme, settings: Settings): string[] => [
   `bind unix@${inside(relayFile(scheme))} mode 666 accept-proxy`,
   'http-request set-var(txn.path) path',
@@ -186,15 +198,15 @@ const routing = (scheme: Scheme, { trustedNetworks }: Settings): string[] => [
 ];
 
 /**
- * While a request has not ended, as in a two-way stream, the client's timeout counts. Only a frontend can set it, so it
- * reads the protocol and the timeout from the backend's name (setup.ts).
+ * While a request has not ended, as in a two-way stream, the client timeout applies. Only a frontend can set that
+ * timeout, so the frontend reads the protocol and the timeout from the backend's name (see setup.ts).
  */
 const CLIENT_TIMEOUTS = sinceVersion('2.9', [
   `http-request set-timeout client ${limits.route_stream_idle_ms}ms if { var(txn.to),field(3,:) -m str h2c }`,
   `http-request set-timeout client ${BACKEND},field(5,:) if { ${BACKEND},field(5,:) -m int gt 0 }`,
 ]);
 
-/** Looks for the longest path of the host, and else of the wildcard that covers the host. */
+/** Looks up the longest matching path of the host, and failing that of the wildcard that covers the host. */
 function lookUp(scheme: Scheme, condition = ''): string[] {
   const found = `concat(,txn.path,/),map_beg(${inside(routesFile(scheme))})`;
   return [
@@ -214,7 +226,10 @@ function forwarding(scheme: Scheme, condition = ''): string[] {
   ].map((action) => `http-request ${action}${condition}`);
 }
 
-/** Keeps what a trusted balancer says about the client. Sticky services then choose by the client's address. */
+/**
+ * Keeps the forwarding headers that a trusted load balancer has set. Sticky services then choose a task by the original
+ * client's address.
+ */
 function behindBalancers(scheme: Scheme, networks: readonly string[]): string[] {
   const unlessSet = (header: string, value: string): string =>
     `http-request add-header ${header} ${value} if trusted !{ req.fhdr(${header}) -m found }`;
@@ -230,7 +245,10 @@ function behindBalancers(scheme: Scheme, networks: readonly string[]): string[] 
   ];
 }
 
-/** A balancer that ends TLS itself would pass a redirect to a client that uses HTTPS already. */
+/**
+ * A load balancer that terminates TLS would pass our redirect to a client that already uses HTTPS. So such requests are
+ * routed as HTTPS.
+ */
 const AFTER_BALANCERS_TLS = [
   `acl wants_tls ${BACKEND} -m str ${(['to_https', 'uncertified'] satisfies FixedResponse[]).join(' ')}`,
   'http-request unset-var(txn.to) if wants_tls { req.hdr(x-forwarded-proto,1) -m str -i https }',

@@ -1,4 +1,7 @@
-/** A setup and its certificates as the files that HAProxy loads. Pure. */
+/**
+ * Renders backends, route maps, the deadlines of held requests and the list of certificates as the files that HAProxy
+ * loads. Pure.
+ */
 import { createHash } from 'node:crypto';
 import { limits } from '../../lib/limits.js';
 import {
@@ -17,7 +20,7 @@ import { holding } from './waiting-room.js';
 /** The names of certificates, by host. */
 export type Certificates = ReadonlyMap<string, string>;
 
-/** Returns the texts by the names of their files. */
+/** Returns the content of each file, by file name. */
 export function setupFiles({ backends, routes, rules, holds }: Plan, certificates: Certificates): Map<string, string> {
   const lines = (all: readonly string[]): string => all.map((line) => `${line}\n`).join('');
   const listed = [...certificates].map(([host, name]) => certificateLine(host, name));
@@ -25,7 +28,7 @@ export function setupFiles({ backends, routes, rules, holds }: Plan, certificate
     [BACKENDS_FILE, backendsFile({ backends, rules, holds })],
     [HOLDS_FILE, lines([...(holds ?? [])].map((pair) => pair.join(' ')))],
     ...SCHEMES.map((scheme) => [routesFile(scheme), lines([...routes[scheme]].map((pair) => pair.join(' ')))] as const),
-    // The first one is the default.
+    // The first certificate is HAProxy's default.
     [CERTIFICATES_FILE, lines([inside(certificateFile(FALLBACK)), ...listed])],
   ]);
 }
@@ -50,7 +53,7 @@ function backendSection(name: string, rules: readonly string[], servers: Servers
   const idle = timeout || (protocol === 'h2c' ? limits.route_stream_idle_ms : 0);
   return section(`backend ${name}`, [
     ...(isSticky ? ['balance source', 'hash-type consistent'] : ['balance roundrobin']),
-    // With HTTP/2, a task announces that it closes a connection, so a shared one loses no request.
+    // With HTTP/2, a task announces that it closes a connection, so reusing connections loses no request.
     ...(protocol === 'h2c' ? ['http-reuse always'] : []),
     ...(idle > 0 ? [`timeout server ${idle}ms`, `timeout tunnel ${idle}ms`] : []),
     ...rules,
@@ -61,11 +64,11 @@ function backendSection(name: string, rules: readonly string[], servers: Servers
 /**
  * If a task closes an idle connection just when HAProxy uses it again, that request is lost. So HAProxy must close
  * first: Gunicorn waits 2 s, and Node.js and Apache 5 s. Every 100 ms, HAProxy closes half of the connections that it
- * does not need, so 50 are gone within a second.
+ * does not need, so 50 connections are gone within a second.
  */
 const CLOSE_FIRST = 'pool-purge-delay 100ms';
 
-/** What follows the name of a server, in a file and in a command. */
+/** Returns the text after a server's name, both in a configuration file and in the command `add server`. */
 export function serverOptions(backend: string, server: string, weight: number): string {
   const { address, port, protocol } = serverOf(server);
   return [
@@ -75,5 +78,7 @@ export function serverOptions(backend: string, server: string, weight: number): 
   ].join(' ');
 }
 
-/** HAProxy spreads clients by the numbers of servers. These are the same on all nodes, and after each reload. */
+/**
+ * HAProxy's consistent hash places servers by their ids. These ids are the same on all nodes, and after each reload.
+ */
 const placeOf = (server: string): number => 1 + (createHash('sha256').update(server).digest().readUInt32BE() >>> 2);

@@ -1,6 +1,7 @@
 /**
- * What a worker of HAProxy serves. Names say all about a backend and a server but its weight, and a digest stands for
- * rules. So a worker's setup can be read back from the worker, and nothing else has to be remembered.
+ * The setup of an HAProxy worker: its backends, servers and routes. The name of a backend or server encodes all its
+ * properties except the weight, with a digest in place of the rules. So the agent can read a setup back from the
+ * worker, and needs no state of its own.
  */
 import type { Millis } from '../../lib/clock.js';
 import type { Route } from '../../proto/types.js';
@@ -8,24 +9,27 @@ import type { Route } from '../../proto/types.js';
 export const SCHEMES = ['http', 'https'] as const;
 export type Scheme = (typeof SCHEMES)[number];
 
-/** Weights, by the names of servers. */
+/** The weight of each server, by server name. */
 export type Servers = ReadonlyMap<string, number>;
 
 export interface Setup {
-  /** By name. Only a reload adds one. */
+  /** By backend name. Only a reload can add a backend. */
   backends: ReadonlyMap<string, Servers>;
   /**
-   * From "host/path/" to a destination: the name of a backend, or an answer of the proxy itself. The final slash keeps
-   * "/api" from matching "/apix".
+   * Maps "host/path/" to a destination: the name of a backend, or a fixed response of the proxy itself. The final slash
+   * keeps "/api" from matching "/apix".
    */
   routes: Readonly<Record<Scheme, ReadonlyMap<string, string>>>;
-  /** Until when backends hold requests, by their names and the host's clock. Undefined: this worker cannot hold. */
+  /**
+   * The backends that hold (pause) requests until their service has a task, each with its deadline by the wall clock.
+   * Undefined if this worker's HAProxy cannot hold requests.
+   */
   holds: ReadonlyMap<string, Millis> | undefined;
 }
 
-/** A setup with all that is needed to start a worker. */
+/** A setup with the text of its rules, which is needed to start a worker. */
 export interface Plan extends Setup {
-  /** By their names. */
+  /** By `BackendRules.name`. */
   rules: ReadonlyMap<string, Rules>;
 }
 
@@ -33,26 +37,29 @@ export interface Plan extends Setup {
 export interface Rules {
   name: string;
   lines: readonly string[];
-  /** Those that the lines refer to. Several backends may share one. */
+  /** The configuration sections that `lines` refer to. Several backends may share a section. */
   sections: readonly string[];
-  /** Whether a request gets only the usual few tries, even if its task may be about to get a successor. */
+  /** Whether a request gets only the usual few retries, even if its task may be about to be replaced. */
   failsFast: boolean;
 }
 export const rulesName = (isPrivate: boolean, digest: string): string =>
   `${isPrivate ? 'private' : 'public'}-${digest}`;
 export const isPrivateBackend = (name: string): boolean => backendOf(name).rules.startsWith('private');
 
-/** What only a reload changes, besides the backends. */
+/** The settings that only a reload can change. */
 export interface Settings {
-  /** The address from which tasks are asked. "": the kernel chooses. */
+  /** The source address of connections to tasks. "" lets the kernel choose. */
   source: string;
   trustedNetworks: readonly string[];
   hasIpv6: boolean;
-  /** Whether any route does. */
+  /** Whether any route logs requests. */
   logsRequests: boolean;
 }
 
-/** Set in an old worker, which cannot change its servers any more. It then passes its requests to the newest. */
+/**
+ * An HAProxy variable that is set in an old worker, whose servers can no longer be changed. The worker then passes its
+ * requests to the newest worker.
+ */
 export const HANDED_OVER = 'proc.handed_over';
 
 export const UNAVAILABLE = 'This site is not available at present.';
@@ -60,7 +67,10 @@ export const UNAVAILABLE = 'This site is not available at present.';
 /** RFC 8555, section 8.3. */
 export const CHALLENGE_PATH = '/.well-known/acme-challenge/';
 
-/** The proxy's own answers. In a route, `redirect`, `challenge` and `maintenance` are followed by "|" and an argument. */
+/**
+ * The responses that the proxy generates itself. In a destination, `redirect`, `challenge` and `maintenance` are
+ * followed by "|" and an argument.
+ */
 export const ANSWERS = [
   'unknown',
   'uncertified',
@@ -76,7 +86,10 @@ export const answer = (kind: FixedResponse, argument?: string): string => (argum
 export const isAnswer = (destination: string): boolean => ANSWERS.some((kind) => kind === backendIn(destination));
 export const backendIn = (destination: string): string => destination.split('|')[0] ?? '';
 
-/** A third field names the service under which requests are logged. It is no part of a backend, which must drain. */
+/**
+ * Appends a third field: the service under which requests are logged. It is not part of the backend's name, since a
+ * replaced backend would have to drain.
+ */
 export function logged(destination: string, serviceId: string): string {
   const [backend, argument = ''] = destination.split('|');
   return [backend, argument, serviceId].join('|');
@@ -90,9 +103,9 @@ export interface Backend {
   port: number;
   protocol: Protocol;
   isSticky: boolean;
-  /** That of the route. 0: the defaults. */
+  /** The route's timeout. 0 means the defaults. */
   timeout: Millis;
-  /** Their name. "": it has none. */
+  /** The name of the backend's rules, or "" if it has none. */
   rules: string;
 }
 export function backendName({ serviceId, port, protocol, isSticky, timeout, rules }: Backend): string {

@@ -1,10 +1,13 @@
-/** Sends commands to HAProxy. */
+/** Sends commands to HAProxy's runtime API, over a Unix socket. */
 import { connect } from 'node:net';
 import type { Clock, Millis } from '../../lib/clock.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 
-/** Returns the answer to a line. Throws PROXY_GONE if nobody listens, and PROXY_SILENT. */
+/**
+ * Sends one line, and returns the response. Throws PROXY_GONE if nobody listens, and PROXY_SILENT if the response is
+ * late or incomplete.
+ */
 export type Ask = (line: string) => Promise<string>;
 
 export function askAt(path: string, clock: Clock, timeout: Millis = limits.proxy_answer_ms): Ask {
@@ -13,7 +16,8 @@ export function askAt(path: string, clock: Clock, timeout: Millis = limits.proxy
       let answer = '';
       const socket = connect(path).setEncoding('utf8');
       socket.write(`${line}\n`);
-      // A master closes its side after ours. It misses an end that comes with a command for a worker that has just ended.
+      // The master closes its side only after we close ours. It misses a close that arrives together with a command for
+      // a worker that has just exited, so we close when the response begins.
       socket.once('data', () => socket.end());
       const cancel = clock.after(timeout, () => socket.destroy(new Error(`no answer for ${timeout / 1000} s`)));
       socket.on('data', (text: string) => (answer += text));
@@ -29,10 +33,13 @@ export function askAt(path: string, clock: Clock, timeout: Millis = limits.proxy
     });
 }
 
-/** A worker that is told to stop waits for its connections, so it lives until `work` has ended. */
+/**
+ * Holds a connection to a worker while `work` runs. A stopping worker waits for its connections, so it stays alive that
+ * long.
+ */
 export async function whileConnected<Result>(path: string, work: () => Promise<Result>): Promise<Result> {
   const socket = connect(path);
-  await new Promise((resolve) => socket.on('connect', resolve).on('error', resolve)); // without a worker, none must wait
+  await new Promise((resolve) => socket.on('connect', resolve).on('error', resolve)); // on error, no worker runs
   try {
     return await work();
   } finally {

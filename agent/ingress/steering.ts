@@ -1,6 +1,7 @@
 /**
- * The loop that talks to HAProxy. It finds the workers, puts the records in force, reloads, and takes the counts. All of
- * that holds one mutex, since a master answers nobody while it reloads.
+ * The reconcile loop for HAProxy's worker processes. It discovers the workers, applies the managers' records to them,
+ * reloads HAProxy, drains removed tasks, and collects statistics. All of that holds one mutex, since HAProxy's master
+ * process does not respond while it reloads.
  */
 import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
 import { DAY, type Clock, type Millis } from '../../lib/clock.js';
@@ -24,7 +25,7 @@ import { RequestLog } from './request-log.js';
 import { whileConnected } from './socket.js';
 import { Workers } from './workers.js';
 
-/** How soon the end of a task's last request is noticed, and the end of the proxy. */
+/** These intervals determine how soon the agent notices the end of a task's last request, and an exit of the proxy. */
 const WHILE_DRAINING: Millis = 100;
 const LOOK_EVERY: Millis = 1_000;
 
@@ -48,7 +49,7 @@ export class Steering implements Processes {
   readonly #counts: RequestCounts;
   readonly #requestLog: RequestLog;
   readonly #rounds: BackgroundWorker;
-  /** Samples must not pile up behind a worker that hangs. */
+  /** Coalesces the reads, so that they do not pile up behind a hung worker. */
   readonly #counting = new SingleFlight(() => this.#mutex.run(() => this.#count()));
   #hasLooked = false;
   #isLoading = false;
@@ -69,11 +70,11 @@ export class Steering implements Processes {
   get isServing(): boolean {
     return this.#workers.serving !== undefined;
   }
-  /** Whether a worker is being started. Its master may answer nobody meanwhile. */
+  /** Whether a worker is being started. Its master may not respond meanwhile. */
   get isLoading(): boolean {
     return this.#isLoading;
   }
-  /** Whether no worker runs, and rounds wait until the engine has started one. */
+  /** Whether no worker runs, and the loop is blocked until the engine has started a container. */
   get awaitsEngine(): boolean {
     return this.#isLoading && this.#workers.all.length === 0;
   }
@@ -81,7 +82,7 @@ export class Steering implements Processes {
     return [this.#failure, ...this.#configuration.problems, this.#requestLog.problem];
   }
 
-  /** Resolves when all workers have what they can take of the records. A reload may follow. */
+  /** Resolves when all workers have the changes that need no reload. A reload may follow. */
   follow(): Promise<void> {
     this.#counts.noteCanaries();
     return this.#rounds.wakeAndWait();
@@ -91,7 +92,7 @@ export class Steering implements Processes {
     await this.#mutex.run(() => Promise.resolve());
   }
 
-  /** Returns the removed tasks that a worker still uses. */
+  /** Returns the ids of the removed tasks that a worker still uses. */
   openRequests(): string[] {
     const { proxy, targets } = this.#options.records;
     const inUse = proxy ? this.#workers.all.flatMap((worker) => [...worker.tasksInUse()]) : [];
@@ -120,7 +121,7 @@ export class Steering implements Processes {
       } finally {
         this.#isLoading = false;
       }
-      await this.#count(); // the container before ends soon
+      await this.#count(); // the previous container exits soon
     });
     await this.#rounds.wakeAndWait();
   }
@@ -135,7 +136,7 @@ export class Steering implements Processes {
 
   async #look(): Promise<void> {
     await this.#workers.look();
-    // Nobody knows in what time the workers have counted what they have now.
+    // The first counts are discarded, since they cover an unknown period.
     if (!this.#hasLooked) await this.#workers.each(async (worker) => void (await worker.takeCounts()));
     this.#hasLooked = true;
   }
@@ -152,12 +153,12 @@ export class Steering implements Processes {
     try {
       await this.#requestLog.follow();
       await this.#look();
-      // Without a record, the workers end with the setup that they have.
+      // If no proxy is desired, the workers keep their configuration until they exit.
       if (!records.proxy) pause = undefined;
       else if (await this.#configuration.apply()) pause = 0;
       this.#failure = '';
     } catch (error) {
-      // A proxy that has just ended is no news to report.
+      // A proxy that has just exited is not reported as a failure.
       this.#failure = hasCode(error, 'PROXY_GONE') ? '' : messageOf(error);
     }
     await this.#workers.each((worker) => worker.drain(records, (connections) => this.#reset(connections)));
@@ -165,7 +166,7 @@ export class Steering implements Processes {
     if (pause === undefined) return 'idle';
     const untilReload = (this.#configuration.reloadAt ?? Infinity) - clock.monotonic();
     if (untilReload > 0) return Math.min(pause, untilReload, this.openRequests().length > 0 ? WHILE_DRAINING : pause);
-    // Queued separately, so that nobody who waits for this round waits for it.
+    // Queued separately, so that callers who wait for this pass do not wait for the reload.
     void this.#mutex.run(() => this.#reload());
     return 0;
   }
@@ -186,7 +187,7 @@ export class Steering implements Processes {
       await whileConnected(folder.pathOf(WORKER_SOCKET), async () => {
         await this.#configuration.reload(signal);
         await this.#look();
-        await this.#count(); // the old worker ends with its last connection
+        await this.#count(); // the old worker exits with its last connection
       });
     } catch (error) {
       log.warn({ err: messageOf(error) }, 'cannot reload the proxy');
@@ -196,7 +197,10 @@ export class Steering implements Processes {
   }
 }
 
-/** Returns a certificate and its key that stand for no site. With it, health checks and answers to unknown names work. */
+/**
+ * Returns a self-signed certificate that names no site, and its key. It lets health checks and requests for unknown
+ * hosts get a response.
+ */
 async function fallbackPem(now: Millis): Promise<string> {
   const keys = await generateKeys();
   const certificate = await X509CertificateGenerator.createSelfSigned({

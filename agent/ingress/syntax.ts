@@ -1,4 +1,4 @@
-/** Parts of HAProxy's configuration language. Pure. */
+/** Helpers that write HAProxy's configuration language. Pure. */
 
 export const section = (head: string, lines: readonly string[]): string =>
   `${head}\n${lines.map((line) => `  ${line}\n`).join('')}`;
@@ -9,7 +9,7 @@ export const section = (head: string, lines: readonly string[]): string =>
  */
 export const commonSection = (head: string, lines: readonly string[]): string => section(`${head} from common`, lines);
 
-/** Older versions skip these lines. */
+/** Wraps lines in a condition, so that older versions of HAProxy skip them. */
 export const sinceVersion = (version: string, lines: readonly string[]): string[] => [
   `.if version_atleast(${version})`,
   ...lines,
@@ -19,7 +19,7 @@ export const sinceVersion = (version: string, lines: readonly string[]): string[
 export const sectionsSince = (version: string, sections: readonly string[]): string =>
   `${sinceVersion(version, sections).join('\n')}\n`;
 
-/** The action that answers with one line of text. */
+/** Returns the action that responds with one line of plain text. */
 export function text(status: number, line: string): string {
   return `return status ${status} content-type text/plain string "${line}\\n"`;
 }

@@ -1,9 +1,10 @@
 /**
- * The configuration that holds requests while a service has no task. Pure.
+ * The HAProxy configuration that holds requests while a service has no task. Pure.
  *
- * HAProxy queues nothing without a server, and cannot pause a request that is already trying to reach a dead one. So
- * each backend has a backup server, which leads back into the proxy. There a request pauses while the map of holds
- * names its backend, waits for its turn (pacing.ts), and then enters that backend again.
+ * HAProxy queues nothing in a backend without a server, and cannot pause a request that is already trying to reach a
+ * dead server. So each backend has a backup server, the "waiting room", which leads back into the proxy. There a
+ * request pauses while the map of holds lists its backend, waits for its turn (pacing.ts), and then enters its backend
+ * again.
  */
 import type { Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
@@ -13,20 +14,25 @@ import { HOLDS_FILE, inside, relayFile, WAITING_SOCKET } from './paths.js';
 import { HANDED_OVER, SCHEMES, UNAVAILABLE, type FixedResponse, type Scheme } from './setup.js';
 import { commonSection, sectionsSince, sinceVersion, text } from './syntax.js';
 
-/** The name of that server. */
+/** The name of the backup server. */
 export const WAITING_ROOM = 'waiting_room';
 
-/** The first with `http-request pause`. */
+/** The first version of HAProxy with `http-request pause`. */
 const VERSION = '3.2';
 const ifAble = (lines: readonly string[]): string[] => sinceVersion(VERSION, lines);
 
 const PAUSE: Millis = 100;
-/** Each reload adds a visit, and so does each successor that dies before it has taken the request. */
+/**
+ * How often a request may enter the waiting room. Each reload adds a visit, and so does each replacement task that dies
+ * before it has taken the request.
+ */
 const VISITS_MAX = 25;
-/** At two a second, these outlast the election of a leader, and its verdict on a silent node. */
+/**
+ * At two retries a second, these outlast a leader election, plus the time until the leader declares a silent node down.
+ */
 const TRIES_OF_ONLY_TASK = 20;
 
-/** Fields of the PROXY protocol, which no visitor can set. */
+/** Custom fields (TLVs) of the PROXY protocol, which no client can set. */
 const [BACKEND_FIELD, VISITS_FIELD] = ['0xE0', '0xE1'];
 
 /** The options of a server that leads back into the proxy. */
@@ -35,11 +41,11 @@ const CANCELLABLE = [
   'proto h2 ws h1',
   // No connection is reused, but each stays long enough to pass on a cancellation.
   'pool-conn-name uuid pool-purge-delay 100ms',
-  // Otherwise HAProxy keeps only one of several that become idle together.
+  // Otherwise HAProxy keeps only one of several connections that become idle together.
   `pool-low-conn ${limits.proxy_held_max}`,
 ].join(' ');
 
-/** `backend`: an expression for its name. */
+/** `backend` is an HAProxy expression that yields the backend's name. */
 const server = (backend: string): string =>
   [
     `server ${WAITING_ROOM} unix@${inside(WAITING_SOCKET)} send-proxy-v2`,
@@ -48,23 +54,29 @@ const server = (backend: string): string =>
     CANCELLABLE,
   ].join(' ');
 
-/** Returns the lines of a service's backend. */
+/** Returns the lines that give a service's backend its waiting room. */
 export const holding = ({ isHeld, failsFast }: Record<'isHeld' | 'failsFast', boolean>): string[] =>
   ifAble([
     ...(failsFast ? [] : [`http-request set-retries ${TRIES_OF_ONLY_TASK} if { nbsrv eq 1 }`]),
     `${server('be_name')} backup${isHeld ? '' : ' disabled'}`,
   ]);
 
-/** Some proxies send this with every request. The way to the room would take it for a real upgrade. */
+/**
+ * Some proxies send "Connection: upgrade" with every request. The connection to the waiting room would take that for a
+ * real upgrade.
+ */
 const DROP_FALSE_UPGRADE =
   'http-request del-header connection if { req.hdr(connection) -m str -i upgrade } !{ req.hdr(upgrade) -m found }';
 
-/** The last lines that all backends share. A refusal comes from there, so that each request enters its backend twice. */
+/**
+ * The last of the rules that all backends share. A request that the waiting room refuses gets its 503 here, so that
+ * every request that has waited enters its backend twice.
+ */
 export const AROUND_WAITING = ifAble([
   DROP_FALSE_UPGRADE,
   'acl has_waited var(txn.visits) -m found',
   `http-request ${text(503, UNAVAILABLE)} if has_waited { var(txn.refused) -m found }`,
-  // The route's rules have seen it already.
+  // The route's rules have already been applied to a request that has waited.
   'http-request disable-l7-retry if has_waited !METH_GET',
   'http-request allow if has_waited',
   ...countOutcomes(WAITING_ROOM),
@@ -76,7 +88,7 @@ const DROP_CANCELLED = 'http-request return status 400 if { fs.aborted -m bool }
 
 const FRONTEND = [
   `bind unix@${inside(WAITING_SOCKET)} mode 666 accept-proxy`,
-  // The visitor's own connection has the route's timeouts.
+  // The route's timeouts apply to the client's own connection.
   `timeout client ${limits.route_timeout_ms_max}ms`,
   'stick-table type string len 160 size 10k expire 1s store conn_cur',
   `acl is_held ${DEADLINE} -m found`,
@@ -97,7 +109,7 @@ const FRONTEND = [
   `acl is_too_much var(txn.visits) -m int gt ${VISITS_MAX}`,
   'http-request set-var(txn.refused) bool(1) if is_too_much',
   'http-request allow if is_refused',
-  // The language has no loops.
+  // HAProxy's rules have no loops, so the pause is repeated.
   ...Array<string>(limits.route_hold_ms / PAUSE).fill(`http-request pause ${PAUSE}ms if is_held has_time !is_old`),
   DROP_CANCELLED,
   'http-request set-var(txn.refused) bool(1) if is_held !is_old',
@@ -109,7 +121,7 @@ const FRONTEND = [
   `default_backend ${'closed' satisfies FixedResponse}`,
 ];
 
-/** The service's backend has the route's timeouts. */
+/** The route's timeouts are applied by the service's backend. */
 const LONGEST_TIMEOUTS = ['server', 'tunnel'].map((kind) => `timeout ${kind} ${limits.route_timeout_ms_max}ms`);
 
 const TO_NEWEST = [...LONGEST_TIMEOUTS, server('var(txn.backend)')];
@@ -126,11 +138,14 @@ const abortOnClose = (scheme: Scheme): string[] => [
   `server relay unix@${inside(relayFile(scheme))} send-proxy-v2 ${CANCELLABLE}`,
 ];
 
-/** Returns the lines of a public frontend that send requests there. `backend`: an expression for its name. */
+/**
+ * Returns the rules by which a public frontend sends requests to the `abortonclose` backend during a hold. `backend` is
+ * an HAProxy expression that yields the name of the service's backend.
+ */
 export const relayWhileHeld = (scheme: Scheme, backend: string): string[] =>
   ifAble([
     `acl is_held ${backend},map_str_int(${inside(HOLDS_FILE)}) -m found`,
-    // An upgrade passes with HTTP/1.1, which has no cancellation.
+    // An upgrade is relayed with HTTP/1.1, which has no cancellation.
     `http-request set-var(txn.relayed) bool(1) if is_held !{ req.hdr(upgrade) -m found } !{ var(${HANDED_OVER}) -m found }`,
     // The frontend behind the relay logs the request.
     'http-request set-log-level silent if { var(txn.relayed) -m found }',

@@ -1,6 +1,6 @@
 /**
- * Finds containers with a process that answers nothing. It asks on its own connections, since the loop that steers the
- * proxy waits for such a process itself.
+ * Detects HAProxy containers in which a process does not respond. The watchdog uses its own connections, since the
+ * worker controller's loop would itself be blocked by such a process.
  */
 import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
 import type { Clock, Millis } from '../../lib/clock.js';
@@ -11,14 +11,14 @@ import type { FoundSocket, ProxyFolder } from './folder.js';
 import { askAt } from './socket.js';
 
 const ASK_EVERY: Millis = 2_000;
-/** Misses are counted, not timed, so that a pause of this process or of the whole host is no hang. */
+/** Misses are counted, not timed, so that a pause of this process or of the whole host is not mistaken for a hang. */
 const MISSES = Math.ceil(limits.proxy_hang_ms / ASK_EVERY);
 
 export interface WatchdogOptions {
   folder: Pick<ProxyFolder, 'sockets'>;
-  /** Whether silence is normal, as during a reload. */
+  /** Whether HAProxy is expected not to respond, as during a reload. */
   isExcused: () => boolean;
-  /** Called with the number of the container, again and again while it hangs. */
+  /** Called with the container's sequence number, repeatedly while the container hangs. */
   onHang: (number: number) => void;
   clock: Clock;
   signal: AbortSignal;
@@ -27,7 +27,7 @@ export interface WatchdogOptions {
 export class Watchdog {
   readonly #options: WatchdogOptions;
   readonly #rounds: BackgroundWorker;
-  /** In a row, by the number of the container. */
+  /** Consecutive missed probes, by the container's sequence number. */
   #misses = new Map<number, number>();
 
   constructor(options: WatchdogOptions) {
@@ -39,7 +39,7 @@ export class Watchdog {
     }).start('idle');
   }
 
-  /** It watches until the last container is gone. */
+  /** Starts probing, unless it already does. Probing continues until the last container is gone. */
   watch(): void {
     if (this.#misses.size === 0) this.#rounds.wake();
   }
@@ -61,7 +61,7 @@ export class Watchdog {
     return sockets.length === 0 ? 'idle' : Math.max(0, began + ASK_EVERY - clock.monotonic());
   }
 
-  /** A process that has ended is not silent: the engine restarts its container. */
+  /** A process that has exited does not count: the engine restarts its container. */
   async #isSilent({ path }: FoundSocket): Promise<boolean> {
     const ask = askAt(path, this.#options.clock, ASK_EVERY);
     try {

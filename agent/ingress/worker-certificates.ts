@@ -1,4 +1,7 @@
-/** The certificates of one worker. A new one is added before the old one is removed, so a host is never without. */
+/**
+ * Installs and removes the certificates of one HAProxy worker. A new certificate is added before the old one is
+ * removed, so a host is never without a certificate.
+ */
 import { readCertificates } from './answers.js';
 import { CERTIFICATES_FILE, certificateFile, inside } from './paths.js';
 import { certificateLine, type Certificates } from './setup-files.js';
@@ -9,7 +12,10 @@ const pathOf = (name: string): string => inside(certificateFile(name));
 
 export class WorkerCertificates {
   readonly #ask: Ask;
-  /** Undefined: they must be read, at first and after a change that broke off. */
+  /**
+   * The cached name of each host's certificate. Undefined if the names must be read from the worker: at first, and
+   * after an interrupted change.
+   */
   #present: Map<string, string> | undefined;
 
   constructor(ask: Ask) {
@@ -20,7 +26,7 @@ export class WorkerCertificates {
     return (this.#present ??= await this.#read());
   }
 
-  /** Returns why HAProxy refuses the certificate. Undefined: the host has it now. */
+  /** Returns why HAProxy has rejected the certificate, or undefined on success. */
   install(host: string, name: string, pem: string): Promise<string | undefined> {
     return this.#change(async (present) => {
       const path = pathOf(name);
@@ -58,7 +64,7 @@ export class WorkerCertificates {
     return result;
   }
 
-  /** Also finishes what a swarmd has left that ended in the middle of a change. */
+  /** Also cleans up after a swarmd that exited in the middle of a change. */
   async #read(): Promise<Map<string, string>> {
     const [, begun] = /^\*(\S+)/m.exec(await this.#ask('show ssl cert')) ?? [];
     if (begun !== undefined) await this.#ask(`abort ssl cert ${begun}`);

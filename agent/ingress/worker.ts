@@ -1,7 +1,9 @@
 /**
- * One worker process of HAProxy, whether it is the newest or only serves the connections that it has.
+ * A client of one HAProxy worker process: either the newest, or an old worker that only serves its remaining
+ * connections.
  *
- * Owns: a copy of its setup. That is read from the worker, at first and after each failed command.
+ * It caches the worker's setup (backends, servers and routes), which it reads from the worker at first and after each
+ * failed command. A "closed" server is in maintenance mode: it gets no new requests, and is drained.
  */
 import type { Clock } from '../../lib/clock.js';
 import { hasCode, swarmError } from '../../lib/errors.js';
@@ -31,7 +33,7 @@ import { WorkerCertificates } from './worker-certificates.js';
 
 /** Half of HAProxy's default buffer. */
 const LINE_MOST = 8_000;
-/** `show stat` takes a sum of these. */
+/** The flags by which `show stat` selects the types of rows. */
 const [BACKENDS, SERVERS] = [2, 4];
 
 export class Worker {
@@ -41,12 +43,15 @@ export class Worker {
   readonly #clock: Clock;
   #digest = '';
   #setup: Setup = { backends: new Map(), routes: { http: new Map(), https: new Map() }, holds: undefined };
-  /** By path. */
+  /** By "backend/server". */
   readonly #closed = new Map<string, ClosedServer>();
   #isHandedOver = false;
-  /** The last reading. Undefined: it does not count these. */
+  /** The last reading of held and lost requests. Undefined if this worker does not count them. */
   #outcomes: BackendOutcomes | undefined;
-  /** Undefined: the copy must be read. Null: it was read, and has followed nothing since. */
+  /**
+   * The desired setup that was last applied. Undefined if the cached setup must be read again; null if it was read, and
+   * nothing was applied since.
+   */
   #followed: Setup | null | undefined;
 
   private constructor(master: Ask, pid: number, clock: Clock) {
@@ -56,7 +61,7 @@ export class Worker {
     this.certificates = new WorkerCertificates((line) => this.#show(line));
   }
 
-  /** Throws the errors of `Ask`. */
+  /** Throws PROXY_GONE or PROXY_SILENT if the worker does not respond. */
   static async read(master: Ask, pid: number, clock: Clock): Promise<Worker> {
     const worker = new Worker(master, pid, clock);
     await worker.#read();
@@ -64,7 +69,7 @@ export class Worker {
     return worker;
   }
 
-  /** That of the settings with which it has started. */
+  /** The digest of the settings file with which the worker has started. */
   get digest(): string {
     return this.#digest;
   }
@@ -72,14 +77,17 @@ export class Worker {
     return this.#setup;
   }
 
-  /** Returns the tasks that may get requests, or still work on some. */
+  /** Returns the ids of the tasks that may get requests, or still have open requests. */
   *tasksInUse(): Iterable<string> {
     for (const servers of this.#setup.backends.values())
       for (const server of servers.keys()) yield serverOf(server).taskId;
     for (const { server, open, isReleased } of this.#closed.values()) if (open > 0 && !isReleased) yield server.taskId;
   }
 
-  /** Gives it as much of `wanted` as it can take. Throws PROXY_REFUSED after it has taken the rest. */
+  /**
+   * Applies as much of `desired` as is possible without a reload. If a command fails, it still runs the others, and
+   * then throws PROXY_REFUSED.
+   */
   async follow(wanted: Setup): Promise<void> {
     if (this.#followed === wanted) return;
     if (this.#followed === undefined) await this.#read();
@@ -92,8 +100,8 @@ export class Worker {
   }
 
   /**
-   * For a worker that is not the serving one. Once it has closed its ports, HAProxy refuses to change its servers. So it
-   * is told to pass all further requests to the serving worker.
+   * For a worker other than the serving worker. Once a worker has closed its ports, HAProxy refuses to change its
+   * servers. So the worker is told to pass all further requests to the serving worker.
    */
   async giveWay(wanted: Setup): Promise<void> {
     if (!this.#isHandedOver) {
@@ -114,7 +122,7 @@ export class Worker {
     );
   }
 
-  /** Takes the next step with each closed server. */
+  /** Takes the next step of draining for each closed server. */
   async drain(records: DrainRecords, reset: (connections: Connection[]) => Promise<void>): Promise<void> {
     await this.#countOpen();
     const now = this.#clock.monotonic();
@@ -125,18 +133,21 @@ export class Worker {
     for (const [, closed] of [...overdue, ...(due.get('release') ?? [])]) closed.isReleased = true;
     await this.#run((due.get('shutdown') ?? []).map(([path]) => `shutdown sessions server ${path}`));
     if (this.#isHandedOver) return;
-    // HAProxy refuses while the server has connections.
+    // HAProxy refuses to delete a server that has connections.
     for (const [path] of due.get('delete') ?? [])
       if ((await this.#run([`del server ${path}`])).length === 0) this.#closed.delete(path);
   }
 
-  /** Returns the figures since the last call. HAProxy's mean latency follows recent requests only after a reset. */
+  /**
+   * Returns the statistics since the last call. The counters are cleared, since HAProxy's mean latency reflects recent
+   * requests only after a reset.
+   */
   async takeCounts(): Promise<WorkerCounts> {
     const rows = await this.#rows('-1', BACKENDS + SERVERS, `; ${this.#prefix}clear counters all`);
     const before = this.#outcomes;
     if (!before) return { rows };
     const now = await this.#readOutcomes().catch((error: unknown) => {
-      // The rows of a worker that has just ended still count.
+      // The rows of a worker that has just exited still count.
       if (hasCode(error, 'PROXY_SILENT') || hasCode(error, 'PROXY_GONE')) return undefined;
       throw error;
     });
@@ -160,7 +171,10 @@ export class Worker {
     this.#closed.set(path, { backend, server: serverOf(name), since: this.#clock.monotonic(), open, streams: 0 });
   }
 
-  /** Requests only end, or become streams. So with the streams counted last, no other request can pass for one. */
+  /**
+   * Open requests can only end, or become streams. Streams are counted last, so that no ordinary request is mistaken
+   * for a stream.
+   */
   async #countOpen(): Promise<void> {
     const busy = [...this.#closed].filter(([, { open }]) => open > 0);
     if (busy.length === 0) return;
@@ -175,7 +189,10 @@ export class Worker {
     }
   }
 
-  /** A task that is not lost may still serve other backends at the same port. */
+  /**
+   * Selects all connections to lost tasks. Other tasks may still serve other backends on the same port, so their
+   * connections are selected individually.
+   */
   async #connectionsTo(servers: ReadonlyMap<string, ClosedServer>, { lost }: DrainRecords): Promise<Connection[]> {
     const whole = [...servers.values()].map(({ server }) => server).filter(({ taskId }) => lost.has(taskId));
     if (whole.length === servers.size) return whole;
@@ -206,7 +223,10 @@ export class Worker {
     this.#followed = null;
   }
 
-  /** A hold that was begun or ended only half gets the deadline 0, which differs from any that is wanted. */
+  /**
+   * Reads the deadlines until which backends hold requests. A hold that was only half begun or half ended gets the
+   * deadline 0, which differs from every desired deadline.
+   */
   async #readHolds(rows: readonly Row[]): Promise<Setup['holds']> {
     const rooms = new Map(rows.filter(({ server }) => server === WAITING_ROOM).map((row) => [row.backend, row]));
     if (rooms.size === 0) return undefined;
@@ -224,7 +244,7 @@ export class Worker {
     return this.#ask(this.#prefix + command);
   }
 
-  /** Sends many commands in a line. Returns the complaints. */
+  /** Sends the commands, several to a line. Returns HAProxy's error messages. */
   async #run(commands: readonly string[]): Promise<string[]> {
     const lines: string[] = [];
     for (const command of commands.map((each) => this.#prefix + each)) {

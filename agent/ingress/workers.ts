@@ -1,4 +1,7 @@
-/** The workers of all containers of the proxy, as found by the sockets in its folder. It needs no engine. */
+/**
+ * Tracks the HAProxy workers of all proxy containers. It finds them through the masters' sockets in the proxy's folder,
+ * so it does not need the engine.
+ */
 import type { Clock } from '../../lib/clock.js';
 import { messageOf } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
@@ -10,7 +13,7 @@ export class Workers {
   readonly #folder: ProxyFolder;
   readonly #clock: Clock;
   readonly #log: Log;
-  /** By the numbers of their containers, the newest first. */
+  /** By the container's sequence number, the newest first. */
   #masters = new Map<number, Master>();
 
   constructor(folder: ProxyFolder, { clock, log }: { clock: Clock; log: Log }) {
@@ -22,7 +25,7 @@ export class Workers {
   get all(): Worker[] {
     return [...this.#masters.values()].flatMap((master) => master.workers);
   }
-  /** The newest master with a worker that takes new connections. */
+  /** The newest master with a worker that accepts new connections. */
   get master(): Master | undefined {
     return [...this.#masters.values()].find((master) => master.serving);
   }
@@ -43,7 +46,7 @@ export class Workers {
     this.#masters = masters;
   }
 
-  /** Failures are only logged, since a worker may end at any moment. */
+  /** Failures are only logged, since a worker may exit at any moment. */
   async each(work: (worker: Worker) => Promise<void>): Promise<void> {
     for (const worker of this.all) await this.#tried(work(worker));
   }

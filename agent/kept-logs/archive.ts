@@ -1,8 +1,10 @@
 /**
- * The lines that this node keeps: those on the disk (block-store.ts), and those that wait in memory for the next write.
+ * The log lines that this node keeps for its tasks: those on disk (block-store.ts), and those buffered in memory until
+ * the next write. The archive owns the database, and enforces the managers' rules for retention and purges. An origin
+ * describes the task that wrote a line. A gap records a period whose lines were lost.
  *
- * Owns: the database, and the rules in force. Never: writes lines while the disk is short of space. They wait then, and
- * a task with a whole block of them is not read further.
+ * No lines are written while the disk is short of space. They stay buffered, and a task whose buffer has reached the
+ * size of a block is not read further.
  */
 import { HOUR, type Cancel, type Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
@@ -19,19 +21,20 @@ import { after, type Position } from './position.js';
 import { DEFAULT_RULES, isKept, keptFrom, withPurges } from './rules.js';
 import { BlockStore, type Addition } from './block-store.js';
 
-/** What a task has that is not on the disk yet. */
+/** The lines of a task that are not on disk yet. */
 interface Waiting {
   origin: Origin;
   lines: Line[];
+  /** The estimated size of `lines` in memory, in bytes. */
   weight: number;
-  /** After these lines. Undefined: the task is gone, or has no log to read again. */
+  /** The read position after these lines. Undefined if the task is gone, or has no log that could be read again. */
   position: Position | undefined;
 }
 
 export interface Found {
   pieces: Piece[];
   gaps: Gap[];
-  /** Why the lines on the disk are not among them. */
+  /** Why the lines on disk are missing from `pieces`. */
   trouble?: string;
 }
 
@@ -39,18 +42,21 @@ export class Archive {
   readonly #store: HistoryStore<BlockStore>;
   readonly #clock: Clock;
   readonly #log: Log;
-  /** By the id of the task. */
+  /** By task id. */
   readonly #waiting = new Map<string, Waiting>();
   readonly #writes = new SingleFlight(() => this.#write(() => true));
-  /** A flood's writes leave the other tasks alone, whose last blocks would be rewritten each time. */
+  /**
+   * Writes only the full buffers. Otherwise a flooding task would cause the last blocks of all other tasks to be
+   * rewritten each time.
+   */
   readonly #fullWrites = new SingleFlight(() => this.#write(({ origin }) => this.isFull(origin.task_id)));
   #gaps: readonly Gap[] = [];
-  /** As the managers have last told them. Undefined: those on the disk hold. */
+  /** The rules that the managers have last sent. While undefined, the rules stored on disk apply. */
   #told: LogRules | undefined;
   #rules = DEFAULT_RULES;
-  /** The block store and the rules that were last brought into agreement. */
+  /** The block store and the rules that were last enforced on it. */
   #obeyed: { store: BlockStore; rules: LogRules } | undefined;
-  /** A write that is under way, or has failed and may still have reached the disk. */
+  /** A write that is in progress, or has failed and may still have reached the disk. */
   #attempt: { serial: number; confirm: () => void } | undefined;
   #isBlocked = false;
   #isClosed = false;
@@ -58,7 +64,7 @@ export class Archive {
   #cancelExpiry: Cancel | undefined;
   readonly #origins: () => Origin[];
 
-  /** `origins`: the tasks whose containers exist. */
+  /** `origins` returns the tasks whose containers exist. */
   constructor(options: { openDb: OpenDb; origins: () => Origin[]; clock: Clock; log: Log }) {
     this.#clock = options.clock;
     this.#log = options.log;
@@ -72,7 +78,7 @@ export class Archive {
     this.#store = new HistoryStore({ openDb: options.openDb, load: (db) => BlockStore.load(db), onLost });
   }
 
-  /** Complete once any call has used the disk. */
+  /** The current rules. They include the rules stored on disk only after a call has opened the database. */
   get rules(): LogRules {
     return this.#rules;
   }
@@ -81,9 +87,12 @@ export class Archive {
     return this.#isBlocked;
   }
 
-  /** Resolves when what they forbid is gone from the disk. Rejects with HISTORY_UNAVAILABLE, and tries again later. */
+  /**
+   * Resolves when the lines that the rules forbid are deleted from disk. On failure, rejects with HISTORY_UNAVAILABLE,
+   * and retries later.
+   */
   async obey(change: Partial<LogRules>): Promise<void> {
-    // Purges alone say nothing about the other rules.
+    // A change with only purges says nothing about the other rules, so those are loaded from disk first.
     if (!this.#told && !change.unkept_service_ids) await this.#use(() => undefined);
     const purges = withPurges(this.#rules.purges, change.purges ?? []);
     this.#rules = this.#told = { ...this.#rules, ...change, purges };
@@ -96,7 +105,7 @@ export class Archive {
     return this.#use((store) => this.#waiting.get(taskId)?.position ?? store.positions.get(taskId) ?? {});
   }
 
-  /** `before`: the position before these lines. Returns the one after them. */
+  /** Buffers lines. Takes the read position before the lines, and returns the position after them. */
   add(origin: Origin, lines: readonly Line[], before?: Position): Position | undefined {
     const position = before && after(before, lines);
     if (!isKept(this.#rules, origin)) return position;
@@ -115,7 +124,7 @@ export class Archive {
   isFull(taskId: string, blocks = 1): boolean {
     return (this.#waiting.get(taskId)?.weight ?? 0) >= blocks * limits.log_block_bytes;
   }
-  /** Resolves to whether a task that was full may add lines again. */
+  /** Writes the task's buffer if it is full. Resolves to whether the task may add lines. */
   async hasRoom(taskId: string): Promise<boolean> {
     if (this.isFull(taskId) && !this.#isBlocked) await this.#fullWrites.ask();
     return !this.isFull(taskId);
@@ -125,12 +134,12 @@ export class Archive {
     this.#writeSoon();
   }
 
-  /** Writes what waits, if the disk allows it. */
+  /** Writes all buffers, if the disk allows it. */
   flush(): Promise<void> {
     return this.#writes.ask();
   }
 
-  /** Returns the lines and gaps of this moment. */
+  /** Returns a snapshot of the matching blocks and buffers, and all gaps. */
   async find(isWanted: (of: Span & { origin: Origin }) => boolean): Promise<Found> {
     const found = (store?: BlockStore): Found => {
       const pieces = store?.pieces(isWanted) ?? [];
@@ -157,7 +166,7 @@ export class Archive {
     await this.#store.db.close();
   }
 
-  /** Runs `work` on a block store that agrees with the rules and with the lines that wait. */
+  /** Runs `work` on the block store, after enforcing the rules and settling a write whose result was unknown. */
   #use<Result>(work: (store: BlockStore) => Promise<Result> | Result): Promise<Result> {
     return this.#store.use(async (store) => {
       if (this.#isClosed) throw swarmError('HISTORY_UNAVAILABLE', { dir: 'logs', detail: 'swarmd stops' });
@@ -186,7 +195,7 @@ export class Archive {
     this.#cancelExpiry?.();
     this.#cancelExpiry = this.#clock.after(HOUR, () => void unlessUnavailable(this.#use((now) => this.#expire(now))));
     const read = new Set(this.#origins().map((origin) => origin.task_id));
-    // Even a deletion is a write, and one that fails on a full disk costs the whole database.
+    // Even a deletion is a write, and a write that fails on a full disk loses the whole database.
     if (this.#store.db.room() > -limits.history_leaves_free_bytes / 2)
       await store.expire(this.#rules, this.#clock.now(), (id) => read.has(id));
   }
@@ -223,7 +232,7 @@ export class Archive {
     const additions = tasks.map((waiting): Addition => ({ ...waiting, lines: this.#allowed(waiting) }));
     const gaps = this.#gaps;
     const confirm = (): void => {
-      if (this.#gaps === gaps) this.#gaps = []; // otherwise they are added again, which changes nothing
+      if (this.#gaps === gaps) this.#gaps = []; // else they are written again, which is harmless
       for (const { waiting, count, position } of taken) {
         this.#take(waiting, waiting.lines.slice(count));
         if (waiting.lines.length === 0 && waiting.position === position) this.#waiting.delete(waiting.origin.task_id);
@@ -235,7 +244,7 @@ export class Archive {
     confirm();
   }
 
-  /** Lines of tasks that are gone would pile up in memory while the disk is full. */
+  /** The buffers of removed tasks would pile up in memory while the disk is full. */
   #giveUpOrphans(): void {
     if (this.#attempt) return;
     const orphans = [...this.#waiting.values()].filter(({ position, origin }) => !position && !origin.requests);

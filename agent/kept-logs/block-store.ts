@@ -1,8 +1,10 @@
 /**
- * The kept lines on the disk, and their index in memory: blocks, gaps, the rules, and the position in each task's log.
- * A position is written together with the lines before it, so a crash neither doubles a line nor loses one.
+ * Stores the log lines of tasks on disk, in compressed blocks, with an index in memory. A "head" is the index entry of
+ * a block. The store also has the gaps (periods whose lines were lost), the retention rules, and the read position in
+ * each task's log. A position is written atomically with the lines before it, so a crash neither duplicates nor loses a
+ * line.
  *
- * Its methods must run one after the other. After a failure, it must be loaded again.
+ * Calls must not overlap. After a failure, the store must be loaded again.
  */
 import { HOUR, parseTime, type Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
@@ -17,17 +19,17 @@ import { bytesOf, gapOf, toEvict, withGaps, type Gap, type Head } from './bounds
 import { latestOf, type Position } from './position.js';
 import { DEFAULT_RULES, horizonOf, isKept } from './rules.js';
 
-/** What a task adds with one write. */
+/** What one write adds for one task. */
 export interface Addition {
   origin: Origin;
   lines: readonly Line[];
-  /** After these lines. Undefined: none is needed any more. */
+  /** The read position after these lines. Undefined deletes the task's position. */
   position: Position | undefined;
 }
 
-/** The records beside the blocks. */
+/** What is stored besides blocks and positions. Each property's name is its key in the database. */
 interface Records {
-  /** The last number that a write or a block has got. */
+  /** The last sequence number that was given to a write or a block. */
   serial: number;
   gaps: readonly Gap[];
   rules: LogRules;
@@ -35,18 +37,21 @@ interface Records {
 
 const BLOCKS = 'b/';
 const POSITIONS = 'p/';
-/** A block that is smaller takes a task's next lines too, so that a quiet task has few blocks. */
+/**
+ * A task's next lines are appended to its last block while that block is smaller than this, so that a quiet task has
+ * few blocks.
+ */
 const OPEN_BYTES = 32 * 1024;
-/** It does so for this long. A block expires with its last line. */
+/** Lines are appended to a block only for this long, since a block expires only with its last line. */
 const OPEN_FOR: Millis = 6 * HOUR;
-/** Eviction frees this share of the size limit at once, since each one rewrites some files. */
+/** Eviction frees this share of the size limit at once, since each eviction rewrites some files. */
 const SLACK = 0.05;
 
 const encode = (value: unknown): Uint8Array => Buffer.from(JSON.stringify(value));
 const decode = (bytes: Uint8Array): unknown => JSON.parse(Buffer.from(bytes).toString());
 
 function layout(): Layout<Head> {
-  const origins = new Map<string, Origin>(); // a task's heads share one
+  const origins = new Map<string, Origin>(); // a task's heads share one object
   const decodeHead = (bytes: Uint8Array): Head => {
     const head = decode(bytes) as Head;
     const origin = origins.get(head.origin.task_id) ?? head.origin;
@@ -66,7 +71,7 @@ function layout(): Layout<Head> {
 export class BlockStore {
   readonly #db: HistoryDb;
   readonly #blocks: Segments<Head>;
-  /** By the id of the task. */
+  /** By task id. */
   readonly positions = new Map<string, Position>();
   readonly #records: Records = { serial: 0, gaps: [], rules: DEFAULT_RULES };
 
@@ -94,7 +99,7 @@ export class BlockStore {
     return this.#blocks.heads.filter(isWanted).map((head) => ({ ...head, load: () => this.#read(head) }));
   }
 
-  /** Writes all or nothing, and raises `serial`. */
+  /** Writes atomically, and increments `serial`. */
   async add(additions: readonly Addition[], gaps: readonly Gap[]): Promise<void> {
     let serial = this.#records.serial + 1;
     const heads: Head[] = [];
@@ -121,23 +126,25 @@ export class BlockStore {
     }
   }
 
-  /** Removes from the disk what the rules forbid, and then stores them. */
+  /** Deletes the lines that the rules forbid from disk, and then stores the rules. */
   async obey(rules: LogRules, origins: readonly Origin[]): Promise<void> {
     const untils = new Map(rules.purges.map(({ service_name: name }) => [name, purgedUntil(rules.purges, name)]));
     const untilOf = (head: Head): string =>
       isKept(rules, head.origin) ? (untils.get(head.origin.service_name) ?? '') : '~';
     const hit = this.#blocks.heads.filter((head) => head.first < untilOf(head));
-    // A task whose lines are kept again is read from its start.
+    // The position is deleted, so that the task's log is read from its start if its lines are kept again later.
     const unkept = [...origins, ...hit.map((head) => head.origin)].filter((origin) => !isKept(rules, origin));
     const forgotten = [...new Set(unkept.map(({ task_id }) => task_id))].filter((id) => this.positions.delete(id));
     if (forgotten.length > 0) await this.#db.write(forgotten.map((id) => [POSITIONS + id]));
-    // Also those that an interrupted call has deleted, but not yet compacted.
+    // New purges are compacted even without affected blocks: an interrupted call may have deleted the blocks, but not
+    // compacted them.
     const purgedNow = rules.purges.filter(({ service_name: name, until }) =>
       this.#records.rules.purges.every((known) => known.service_name !== name || known.until !== until),
     );
     for (const name of new Set([...hit.map((head) => head.origin), ...purgedNow].map((of) => of.service_name))) {
       const own = hit.filter((head) => head.origin.service_name === name);
-      // A record and its deletion that are both only in LevelDB's log would be compacted into one file.
+      // Compacts before the deletion too. A record and its deletion that are both only in LevelDB's log would end up
+      // together in one file.
       if (own.length > 0) await this.#compact(name);
       for (const head of own) if (head.last >= untilOf(head)) await this.#trim(head, untilOf(head));
       await this.#blocks.delete(own.filter((head) => head.last < untilOf(head)));
@@ -146,7 +153,7 @@ export class BlockStore {
     if (JSON.stringify(rules) !== JSON.stringify(this.#records.rules)) await this.#db.write(this.#set({ rules }));
   }
 
-  /** Evicts blocks if there are more than the size limit allows. */
+  /** Evicts blocks if the store exceeds the size limit. */
   async fit(rules: LogRules): Promise<void> {
     const { bytes: most } = retentionOf(rules.retention);
     const { bytes, heads } = this.#blocks;
@@ -157,7 +164,7 @@ export class BlockStore {
     }
   }
 
-  /** Deletes what is too old. `isRead`: whether somebody still needs the position of a task. */
+  /** Deletes the blocks, gaps and positions that are older than the retention period. */
   async expire(rules: LogRules, now: Millis, isRead: (taskId: string) => boolean): Promise<void> {
     const horizon = horizonOf(rules, now);
     for (const own of byService(this.#blocks.heads.filter((head) => head.last < horizon)))
@@ -169,7 +176,7 @@ export class BlockStore {
     for (const [id] of stale) this.positions.delete(id);
   }
 
-  /** Changes records in memory, and returns the writes that do so on the disk. */
+  /** Changes the metadata in memory, and returns the writes that change it on disk. */
   #set(records: Partial<Records>): Write[] {
     Object.assign(this.#records, records);
     return Object.entries(records).map(([key, value]) => [key, encode(value)]);
@@ -189,7 +196,7 @@ export class BlockStore {
     const head = { id, origin, ...spanOf(lines), count: lines.length, size: bytes.length, stored: stored.length };
     return { head, write: [BLOCKS + id, stored] };
   }
-  /** This alone may run at any time. */
+  /** This is the only method that may run concurrently with others. */
   async #read(head: Head): Promise<Block | undefined> {
     const stored = await this.#db.get(BLOCKS + head.id);
     const size = Math.min(head.size, 2 * limits.log_block_bytes);

@@ -1,24 +1,26 @@
 /**
- * Lines of one task, in the order of their arrival, as they are compressed together. The format: the number of lines;
- * a column each of their seconds, their nanoseconds and their lengths; then their text, with a newline after each. So a
- * search for a word reads the text at once, and looks at no line that lacks it.
+ * A block contains log lines of one task, in order of arrival, and is compressed as a whole. Its format is: the number
+ * of lines; three columns with the lines' seconds, nanoseconds and lengths; then the text, with a newline after each
+ * line. So a search for a word scans the text in one pass, and decodes no line that lacks the word.
  */
 import type { EngineLogLine } from '../../engine/streams/logs.js';
 import { parseTime, rfc3339, SECOND, type Millis } from '../../lib/clock.js';
 import type { Stamp } from '../../lib/log-stamp.js';
 
-/** Its timestamp is a Stamp. */
+/**
+ * A log line whose timestamp is normalized to a `LogStamp`: RFC 3339 in UTC with nine decimals, which sorts as text.
+ */
 export type Line = EngineLogLine;
 
 const WORD = 4;
 const COLUMNS = 3;
-/** Nanoseconds leave this bit free. */
+/** Set in the nanoseconds of a line from stderr. Nanoseconds never use this bit. */
 const STDERR = 2 ** 31;
 const NEWLINE = 0x0a;
-/** Characters of a stamp up to its seconds. */
+/** The length of a timestamp up to and including its seconds. */
 const SECONDS_END = 19;
 
-/** Roughly what a line takes in memory, so that empty lines count too. */
+/** Estimates a line's size in memory, with overhead, so that empty lines count too. */
 export const weightOf = (line: Line): number => line.data.length + 64;
 
 export function encodeBlock(lines: readonly Line[]): Buffer {
@@ -56,7 +58,7 @@ export class Block {
     this.text = this.bytes.subarray(WORD + COLUMNS * WORD * this.count);
   }
 
-  /** Where a line begins in `text`. `count` gives the end. */
+  /** Returns where a line begins in `text`. For the index `count`, it returns the end of the text. */
   start(line: number): number {
     if (!this.#starts) {
       this.#starts = new Uint32Array(this.count + 1);
@@ -90,13 +92,15 @@ export class Block {
   }
 }
 
-/** The earliest and the latest stamp of some lines. Both count. */
+/** The earliest and the latest timestamp of some lines, both inclusive. */
 export interface Span {
   first: Stamp;
   last: Stamp;
 }
 
-/** There must be a line. Stamps are not sorted: the engine reads two streams, and clocks are set back. */
+/**
+ * `lines` must not be empty. Timestamps may be out of order: the engine reads two streams, and clocks can be set back.
+ */
 export function spanOf(lines: readonly Line[]): Span {
   let [first, last] = ['~', ''];
   for (const { timestamp } of lines) {
@@ -106,21 +110,22 @@ export function spanOf(lines: readonly Line[]): Span {
   return { first, last };
 }
 
-/** Lines that a search can load. */
+/** A reference to a block that a search can load. */
 export interface Piece extends Span {
   origin: Origin;
-  /** Only so many lines of the block count: it may have grown since the search began. */
+  /** Only the first `count` lines belong to the piece: the block may have grown since the search began. */
   count: number;
-  /** Undefined: the lines were evicted meanwhile. */
+  /** Resolves to undefined if the block has been evicted meanwhile. */
   load(): Promise<Block | undefined>;
 }
 
+/** The task that has written some lines. It is stored with each block. */
 export interface Origin {
   task_id: string;
   service_id: string;
   service_name: string;
   stack: string;
   slot: number;
-  /** The lines are requests to the service's routes. */
+  /** Whether the lines are the proxy's request log for the service, and not the output of a task. */
   requests: boolean;
 }

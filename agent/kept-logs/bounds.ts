@@ -1,16 +1,21 @@
-/** What goes when the lines exceed their bounds, and the gaps that report it. Pure. */
+/**
+ * Chooses the blocks of log lines to evict when the store exceeds its size limit, and merges gaps. A gap records a
+ * period in which a service's lines were lost, and why. Pure.
+ */
 import { groupBy } from '../../lib/group-by.js';
 import { limits } from '../../lib/limits.js';
 import type { LogGap } from '../../proto/gen/swarm/v1/LogGap.js';
 import type { Origin, Span } from './block.js';
 
-/** Describes a stored block. */
+/** The index entry of a stored block. */
 export interface Head extends Span {
-  /** The service's name and a rising number, so that a service's blocks lie together, oldest first. */
+  /**
+   * The service's name and an increasing number, so that a service's blocks are adjacent in the database, oldest first.
+   */
   id: string;
   origin: Origin;
   count: number;
-  /** Before and after compression. */
+  /** `size` is the block's length in bytes before compression, and `stored` after. */
   size: number;
   stored: number;
 }
@@ -19,11 +24,14 @@ export interface Gap extends Span, Pick<Origin, 'service_name' | 'stack' | 'requ
   cause: LogGap['cause'];
 }
 
-/** For the head, on the disk and in memory. It also bounds the number of heads. */
+/** What a block's head is assumed to cost on disk and in memory. Counting it also limits the number of heads. */
 const HEAD_BYTES = 2048;
 export const bytesOf = (head: Head): number => head.stored + HEAD_BYTES;
 
-/** Returns the blocks to evict so that `excess` bytes go: always the oldest of the service that has the most. */
+/**
+ * Returns the blocks to evict in order to free `excess` bytes. Each is the oldest block of the service that then uses
+ * the most space.
+ */
 export function toEvict(heads: readonly Head[], excess: number): Head[] {
   const services = [...groupBy(heads, (head) => head.origin.service_name).values()].map((own) => ({
     newestFirst: own.toReversed(),
@@ -46,7 +54,7 @@ export const gapOf = ({ service_name, stack, requests }: Origin, { first, last }
   ...{ first, last, cause },
 });
 
-/** Adds gaps. Those of one service and cause are joined when they overlap or become too many, so none is forgotten. */
+/** Gaps of one service and cause are merged when they overlap or become too many, so that no loss is forgotten. */
 export function withGaps(gaps: readonly Gap[], more: readonly Gap[]): Gap[] {
   const kinds = groupBy([...gaps, ...more], (gap) => [gap.service_name, gap.stack, gap.requests, gap.cause].join());
   const joined = [...kinds.values()].flatMap((alike) => {

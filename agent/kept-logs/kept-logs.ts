@@ -1,8 +1,8 @@
 /**
- * Keeps the lines of this node's tasks, and searches them.
+ * Copies the logs of this node's tasks into an archive on disk, and searches them for the managers. It runs one tailer
+ * for each container whose lines the managers' rules say to keep.
  *
- * Owns: the archive, and a tailer for each container whose lines are kept. Watches: the tasks (`note`), and the
- * managers' rules (`obey`). Never: fails a task, or delays anything but the removal of a container.
+ * It never fails a task, and delays nothing but the removal of a container.
  */
 import type { Cancel, Clock } from '../../lib/clock.js';
 import type { OpenDb } from '../../lib/history/sealed-db.js';
@@ -26,7 +26,7 @@ import type { HostFiles } from './log-file.js';
 import { isKept } from './rules.js';
 import { Searches, type SearchesDeps, type Source } from './searches.js';
 
-/** What the host provides. */
+/** What the host provides: access to log files, the database, and the program of the search thread. */
 export interface LogHost extends HostFiles, Pick<SearchesDeps, 'patternProgram'> {
   openDb: OpenDb;
 }
@@ -37,17 +37,17 @@ export interface KeptLogsOptions extends LogHost, Pick<TailerDeps, 'engine'>, Pi
   log: Log;
 }
 
-/** What the worker tells about its tasks. */
+/** The methods by which the agent's worker reports on its tasks. */
 export type TaskLogs = Pick<KeptLogs, 'note' | 'beforeRemoval' | 'forget'>;
 
-/** Requests cannot be read again, so more of them may wait for the disk. */
+/** The proxy's request lines cannot be read a second time, so this many blocks of them may be buffered in memory. */
 const REQUEST_BLOCKS = 8;
 
 export class KeptLogs {
   readonly #options: KeptLogsOptions;
   readonly #archive: Archive;
   readonly #searches: Searches;
-  /** By the id of the task. */
+  /** By task id. */
   readonly #sources = new Map<string, Source>();
   #cancelCheck: Cancel | undefined;
   #isClosed = false;
@@ -102,7 +102,7 @@ export class KeptLogs {
     for (const { tailer } of this.#sources.values()) tailer?.wake();
   }
 
-  /** Resolves when the container's last lines are on the disk, or after a time limit. */
+  /** Resolves when the container's last lines are on disk, or after a timeout. */
   async beforeRemoval(containerId: string): Promise<void> {
     const tailer = [...this.#sources.values()].find((source) => source.containerId === containerId)?.tailer;
     if (!tailer) return;
@@ -110,7 +110,7 @@ export class KeptLogs {
     await resolvesWithin(this.#options.clock, limits.log_last_lines_ms, this.#archive.flush());
   }
 
-  /** The task's container is gone. Its lines stay. */
+  /** Call it when the task's container is gone. Its lines stay in the archive. */
   forget(taskId: string): void {
     const source = this.#sources.get(taskId);
     if (!source) return;
@@ -119,7 +119,10 @@ export class KeptLogs {
     this.#archive.add(source.origin, []);
   }
 
-  /** Keeps requests to the routes of a service. It never waits: what the disk cannot take becomes a gap. */
+  /**
+   * Stores lines of the proxy's request log for a service. It never waits: lines that do not fit are dropped, and
+   * recorded as a gap.
+   */
   addRequests(
     { service_id, service_name, stack }: Pick<Origin, 'service_id' | 'service_name' | 'stack'>,
     requests: readonly Pick<Line, 'timestamp' | 'data'>[],

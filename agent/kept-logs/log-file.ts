@@ -1,22 +1,27 @@
-/** Watches the file behind an engine's stream, for what the stream does not tell. */
+/**
+ * Watches a container's log file, to detect the rotations and truncations that the engine's log stream does not report.
+ */
 
-/** Both return undefined for a file that cannot be read. */
+/** Both functions return undefined for a file that cannot be read. */
 export interface HostFiles {
   sizeOf: (path: string) => number | undefined;
-  /** Returns the number of its inode and its first bytes, which tell it from its successors. */
+  /**
+   * Returns the file's inode number, a space, and its first bytes. That distinguishes the file from those that replace
+   * it.
+   */
   startOf: (path: string) => string | undefined;
 }
 
-/** Rotated files that are looked for. A log of ours has four. */
+/** How many rotated files are looked for. The logs of our containers have four. */
 const PARTS_MAX = 20;
 
 export class LogFile {
   readonly #host: HostFiles;
   readonly #path: string;
   #size: number | undefined;
-  /** When the stream was opened. */
+  /** The file's fingerprint when the stream was opened. */
   #start: string | undefined;
-  /** The oldest of the rotated files at that time. */
+  /** The oldest rotated file when the stream was opened. */
   #oldest: string | undefined;
   #changed = { now: false, before: false };
 
@@ -38,20 +43,25 @@ export class LogFile {
       this.#oldest = part;
     }
   }
-  /** Whether somebody has emptied the rotated files since the stream was opened. It then skips them without a sign. */
+  /**
+   * Whether somebody has emptied the rotated files since the stream was opened. The stream then skips them silently.
+   */
   hasLostParts(): boolean {
     return this.#oldest !== undefined && !this.#host.sizeOf(this.#oldest);
   }
-  /** Whether it was certainly neither rotated nor truncated since the stream was opened. */
+  /** Whether the file was certainly neither rotated nor truncated since the stream was opened. */
   isSame(): boolean {
     return this.#start !== undefined && this.#host.startOf(this.#path)?.startsWith(this.#start) === true;
   }
-  /** Whether it begins with zeros: the engine may write on at its old place after a truncation, and cannot read them. */
+  /**
+   * Whether the file begins with zeros. After a truncation, the engine may continue to write at its old offset, and
+   * cannot read the zeros before it.
+   */
   hasHole(): boolean {
     const start = this.#host.startOf(this.#path) ?? '';
     return start[start.indexOf(' ') + 1] === '\0';
   }
-  /** Since the last call. */
+  /** Whether the file's size has changed since the last call. */
   hasChanged(): boolean {
     const size = this.#host.sizeOf(this.#path);
     this.#changed = { now: size !== this.#size, before: this.#changed.now };
@@ -59,8 +69,9 @@ export class LogFile {
     return this.#changed.now;
   }
   /**
-   * Whether it may have lines that the stream lacks, if that was silent between the last two calls of `hasChanged`. It may
-   * also have been truncated just before, between the last line that arrived and the first of these calls.
+   * Whether the file may have lines that the stream has not delivered, given that the stream was silent between the
+   * last two calls of `hasChanged`. The file may also have been truncated just before: after the last line arrived, and
+   * before the first of these calls.
    */
   isAhead(): boolean {
     return this.#changed.now || (this.#changed.before && !this.isSame());

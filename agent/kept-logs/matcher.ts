@@ -1,4 +1,7 @@
-/** Finds the lines of a block that match a pattern. Only short words are sought on the main thread. */
+/**
+ * Finds the lines of a block of logs that match a search pattern. Only short literal words are matched on the main
+ * thread; other patterns run in a worker thread.
+ */
 import { once } from 'node:events';
 import { Worker, type MessagePort } from 'node:worker_threads';
 import type { Clock } from '../../lib/clock.js';
@@ -13,12 +16,12 @@ import { visibleText, type VisibleText } from './visible-text.js';
 import { wordsOf } from './words.js';
 
 export interface Matcher {
-  /** Returns the numbers of the lines, rising. Throws LOG_PATTERN_SLOW. */
+  /** Returns the indexes of the matching lines, in ascending order. Throws LOG_PATTERN_SLOW. */
   match(block: Block): Promise<number[]>;
   close(): void;
 }
 
-/** At worst, each byte of a block is compared with each of a word. */
+/** In the worst case, each byte of a block is compared with each byte of the word. */
 const WORD_LENGTH_MAX = 64;
 
 /** Returns undefined for a pattern that needs a thread. */
@@ -37,7 +40,7 @@ function exactFinder(word: Buffer): (block: Block) => number[] {
   };
 }
 
-/** Returns a function that finds the lines with one of some words of ASCII, in any letter case. */
+/** Returns a function that finds the lines with any of these ASCII words, ignoring case. */
 function anyCaseFinder(words: readonly string[]): (block: Block) => number[] {
   if (words.includes('')) return (block) => Array.from({ length: block.count }, (_, i) => i);
   const any = new RegExp(words.map((word) => word.replace(/\W/g, '\\$&')).join('|'), 'gi');
@@ -51,7 +54,7 @@ function anyCaseFinder(words: readonly string[]): (block: Block) => number[] {
   };
 }
 
-/** `find` returns the next place in the text, or -1. */
+/** `find` returns the offset of the next match in the text, or -1. */
 function linesWith(visible: VisibleText, find: (from: number) => number): number[] {
   const lines: number[] = [];
   for (let line = 0, at = find(0); at >= 0; at = find(visible.start(++line))) {
@@ -61,7 +64,10 @@ function linesWith(visible: VisibleText, find: (from: number) => number): number
   return lines;
 }
 
-/** Linear time can still be long, and only a thread can be stopped in the middle of a line. `program` calls `serve`. */
+/**
+ * Even a linear-time match can take long, and only a thread can be stopped in the middle of a line. `program` must call
+ * `serveMatchRequests`.
+ */
 export function threadMatcher(program: URL, text: PatternText, clock: Clock, signal: AbortSignal): Matcher {
   const thread = new Worker(program, { workerData: { pattern: text.pattern, ignore_case: text.ignore_case } });
   const failed = new AbortController();
@@ -75,11 +81,11 @@ export function threadMatcher(program: URL, text: PatternText, clock: Clock, sig
       const [lines] = (await once(thread, 'message', { signal: over })) as [number[]];
       return lines;
     } catch (error) {
-      failed.abort(over.reason ?? error); // a late answer must not count for the next block
+      failed.abort(over.reason ?? error); // else a late reply would count for the next block
       throw failed.signal.reason;
     }
   };
-  // To copy a block to the thread costs more than to see here that it has none of the words.
+  // Copying a block to the thread costs more than checking here that it lacks all the words that the pattern requires.
   const words = wordsOf(text.pattern);
   const candidates = anyCaseFinder(words.join('').length <= WORD_LENGTH_MAX ? words : ['']);
   return {
@@ -92,7 +98,7 @@ export function threadMatcher(program: URL, text: PatternText, clock: Clock, sig
   };
 }
 
-/** The thread's side. */
+/** Runs in the worker thread. Replies to each block with the indexes of its matching lines. */
 export async function serve(port: MessagePort, text: PatternText): Promise<void> {
   const matches = await compilePattern(text);
   const candidates = anyCaseFinder(wordsOf(text.pattern));

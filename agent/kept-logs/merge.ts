@@ -1,11 +1,14 @@
-/** Merges sorted runs of lines whose times overlap, and loads each run only when its turn comes. */
+/**
+ * Merges the log lines of several pieces (blocks whose time ranges may overlap) by timestamp. Each piece is loaded only
+ * shortly before its lines are needed.
+ */
 import type { Stamp } from '../../lib/log-stamp.js';
 import type { Span } from './block.js';
 
-/** Pieces that are loaded at once. Their decompression runs in other threads. */
+/** The number of pieces that are loaded concurrently. Their decompression runs in other threads. */
 const AHEAD = 3;
 
-/** Yields the results of `load` in the order of `items`, and has the next ones under way meanwhile. */
+/** Yields the results of `load` in the order of `items`, while the next few items are being loaded. */
 export async function* loaded<Item, Result>(
   items: readonly Item[],
   load: (item: Item) => Promise<Result>,
@@ -14,7 +17,7 @@ export async function* loaded<Item, Result>(
   for (let next = 0; ;) {
     for (const item of items.slice(next, next + AHEAD - loading.length)) {
       const result = load(item);
-      void Promise.allSettled([result]); // a failure is thrown when its turn comes, unless the reader has gone
+      void Promise.allSettled([result]); // a failure is thrown later, when this item is awaited
       loading.push(result);
       next++;
     }
@@ -25,8 +28,8 @@ export async function* loaded<Item, Result>(
 }
 
 /**
- * Yields the lines of all pieces by time, in batches of at most `most`. Lines of one moment keep the order of `pieces`
- * and of `load`, or the reverse of both.
+ * Yields the lines of all pieces in order of time, in batches of at most `most`. Lines with equal timestamps keep the
+ * order of `pieces` and of `load`, or the reverse of both with `newestFirst`.
  */
 export async function* merged<Piece extends Span, Line extends { timestamp: Stamp }>(
   pieces: readonly Piece[],
@@ -38,7 +41,10 @@ export async function* merged<Piece extends Span, Line extends { timestamp: Stam
   const startOf = (piece: Piece): Stamp => (newestFirst ? piece.last : piece.first);
   const queue = pieces.map((piece, i) => ({ piece, rank: sign * i }));
   queue.sort((a, b) => compare(startOf(a.piece), startOf(b.piece)));
-  /** The next line of a run is its last, and the next run is the last. */
+  /**
+   * A run is the remaining lines of one piece. Both the runs and their lines are in reverse order, so that the next one
+   * can be popped.
+   */
   const runs: { lines: Line[]; rank: number }[] = [];
   const insert = (run: (typeof runs)[number]): void => {
     const stamp = run.lines.at(-1)?.timestamp;

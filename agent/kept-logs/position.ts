@@ -1,22 +1,25 @@
-/** How far a container's log has been read. An engine has no offsets, so a position consists of times. Pure. */
+/**
+ * A position says how far a container's log has been read. The engine provides no offsets, so a position consists of
+ * timestamps. Pure.
+ */
 import type { Stamp } from '../../lib/log-stamp.js';
 import type { Line } from './block.js';
 
-/** The stamp of a stream's last line, and how many lines in a row have had it. */
+/** The timestamp of a stream's last line, and how many consecutive lines had that timestamp. */
 interface Mark {
   stamp: Stamp;
   count: number;
 }
 
-/** Each stream has its own mark, since the engine writes the two in no exact order. */
+/** Each stream has its own position, since the engine does not write the two in exact order. */
 export interface Position {
   readonly stdout?: Mark;
   readonly stderr?: Mark;
-  /** The container has ended, and all its lines are read. */
+  /** Whether the container has exited, and all its lines have been read. */
   readonly isFinal?: boolean;
 }
 
-/** Undefined: no line was read. */
+/** Returns undefined if no line was read. */
 export function latestOf({ stdout, stderr }: Position): Stamp | undefined {
   return stdout && (!stderr || stdout.stamp > stderr.stamp) ? stdout.stamp : stderr?.stamp;
 }
@@ -30,7 +33,10 @@ export function after(position: Position, lines: readonly Line[]): Position {
   return marks;
 }
 
-/** Returns a test for the lines of a reading that begins before `position`, in their order: whether a line is new. */
+/**
+ * For a read that begins before `position`. Returns a stateful filter that must see the lines in order, and accepts
+ * those after the position.
+ */
 export function newSince(position: Position): (line: Line) => boolean {
   const ahead = {
     stdout: position.stdout && { ...position.stdout },
@@ -40,7 +46,7 @@ export function newSince(position: Position): (line: Line) => boolean {
     const mark = ahead[stream];
     if (!mark) return true;
     const isNew = timestamp > mark.stamp;
-    // All lines after the mark are new, even if the clock is set back.
+    // All lines after the position are new, even if the clock is set back.
     if (isNew || (timestamp === mark.stamp && --mark.count === 0)) ahead[stream] = undefined;
     return isNew;
   };

@@ -1,4 +1,8 @@
-/** Turns the pieces that a search has found into its responses. */
+/**
+ * Scans the pieces (references to blocks of log lines) that a log search has selected, and produces the search's
+ * responses: either the matching lines, or a histogram of their counts over time. A block that was evicted meanwhile is
+ * reported as a gap.
+ */
 import { nextTurn, parseTime, type Clock, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { Period } from '../../model/logs/filter.js';
@@ -11,7 +15,7 @@ import { gapOf, withGaps, type Gap } from './bounds.js';
 import type { Matcher } from './matcher.js';
 import { loaded, merged } from './merge.js';
 
-/** A piece, with the part of the time in which its lines count. */
+/** A piece, with the period to which its lines are restricted. */
 export type Candidate = Piece & Period;
 
 export interface Search {
@@ -24,7 +28,7 @@ export interface Search {
   signal: AbortSignal;
 }
 
-/** Between two responses with counts. */
+/** The time between two responses with a partial histogram. */
 const COUNTS_EVERY: Millis = 250;
 
 export const toldGap = ({ service_name, first, last, cause }: Gap, { nodeId, period }: Search): LogGapInput => ({
@@ -45,11 +49,14 @@ async function hitsIn(block: Block, piece: Candidate, { matcher, request }: Sear
   });
 }
 
-/** The responses to one search. It may get its pieces in several parts, whose times follow each other in its order. */
+/**
+ * Produces the responses to one search. The pieces may be passed in several calls, whose periods follow each other in
+ * the search's order.
+ */
 export class SearchResults {
   readonly #search: Search;
   readonly #counts: number[];
-  /** Lines so far, by the id of the task. */
+  /** The number of lines sent so far, by task id. */
   readonly #sent = new Map<string, number>();
   #left: number;
   readonly #evicted: Gap[] = [];
@@ -60,7 +67,7 @@ export class SearchResults {
     this.#left = search.request.limit || Infinity;
   }
 
-  /** Whether the limits allow more lines of a task. */
+  /** Whether the request's limits allow more lines of a task. */
   wants({ task_id }: Origin): boolean {
     return this.#left > 0 && (this.#sent.get(task_id) ?? 0) < (this.#search.request.task_limit || Infinity);
   }

@@ -1,4 +1,7 @@
-/** Answers a manager's search: chooses where the lines are, and says which are lost or out of reach. */
+/**
+ * Runs a manager's log search on this node. It reads lines from the node's archive, or from the engine's own logs where
+ * the archive does not keep them, and reports which lines were lost (gaps) or cannot be read.
+ */
 import type { Clock } from '../../lib/clock.js';
 import { hasCode, SwarmError, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -18,16 +21,16 @@ import { horizonOf, isKept, keptFrom, later } from './rules.js';
 import { SearchResults, toldGap, type Candidate, type Search } from './search.js';
 import { UnkeptLines } from './unkept.js';
 
-/** A task's container that exists. */
+/** The existing container of a task. */
 export interface Source extends Followed {
   hasEnded: boolean;
-  /** Undefined: its lines are not kept. */
+  /** Copies the container's log into the archive. Undefined if its lines are not kept. */
   tailer: Tailer | undefined;
 }
 
 export interface SearchesDeps {
   nodeId: string;
-  /** The name of this node, for messages. */
+  /** Returns the name of this node, for messages. */
   hostname: () => string;
   engine: Pick<Engine, 'logs'>;
   archive: Archive;
@@ -37,11 +40,11 @@ export interface SearchesDeps {
   clock: Clock;
 }
 
-/** Where the lines of a period are. */
+/** One period of a search, and where its lines are. */
 interface Part {
   period: Period;
   kept: readonly Candidate[];
-  /** Containers whose engine must be asked. */
+  /** The containers whose lines must be read from the engine. */
   unkept: readonly Source[];
 }
 
@@ -118,7 +121,8 @@ export class Searches {
     const kept = found.pieces
       .map((piece) => ({ ...piece, ...keptPeriod(piece.origin.service_name) }))
       .filter((piece) => overlaps(piece, piece) && isKept(rules, piece.origin));
-    // Engines may still have lines that are too old to be kept. They are slow to read, and newer lines are often enough.
+    // The engine may still have lines that are too old for the archive. They get a phase of their own, since they are
+    // slow to read, and the newer lines are often enough.
     const horizon = rules.retention?.off ? FIRST_STAMP : horizonOf(rules, begunAt);
     const old: Part = {
       period: { ...period, until: horizon < period.until ? horizon : period.until },

@@ -1,16 +1,19 @@
-/** Notices where an engine's stream may have gone wrong. When the log rotates, it can skip a file or send one twice. */
+/**
+ * Detects where the engine's log stream may have gone wrong. When the log file rotates, the stream can skip a file, or
+ * send a file twice.
+ */
 import { parseTime, type Clock, type Millis } from '../../lib/clock.js';
 import type { Line } from './block.js';
 
-/** A skipped file of a megabyte leaves at least such a pause between two lines. */
+/** A skipped file of a megabyte leaves at least this much time between two consecutive lines. */
 const SKIP: Millis = 20;
 
 /**
- * Returns a function that finds the first suspect line in each batch of a new stream; -1 if there is none. Lines that
+ * Returns a function that finds the index of the first suspicious line in each batch of a new stream, or -1. Lines that
  * are older than the stream are safe, since the engine opens all its files at the start.
  *
- * `isWatched`: the log file is readable, so a false alarm is cheap to rule out. Any time between two lines then counts
- * as a possible gap.
+ * If the log file is readable, a false alarm is cheap to rule out. Any time between two lines then counts as a possible
+ * gap.
  */
 export function suspectFinder(clock: Clock, isWatched: boolean): (lines: readonly Line[]) => number {
   const opened = clock.now();

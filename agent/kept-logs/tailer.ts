@@ -1,9 +1,9 @@
 /**
- * Reads one container's log from the engine into the archive, from its position to its end.
+ * Copies one container's log from the engine into the node's archive, beginning at the stored read position.
  *
- * An engine's stream fails in silent ways: it skips or repeats files when the log rotates, and stays empty after the
- * file was truncated. So in any doubt the tailer opens another stream, which must begin with lines that it already
- * has. If it does not, the engine has dropped some, and that is a gap.
+ * The engine's log stream fails silently: it skips or repeats files when the log rotates, and stays empty after the
+ * file was truncated. So in any doubt the tailer opens another stream, which must overlap the lines that were already
+ * read. Without an overlap, the engine has dropped lines, and the tailer records a gap.
  */
 import type { LogQuery } from '../../engine/streams/logs.js';
 import { parseTime, SECOND, sleep, type Clock, type Millis } from '../../lib/clock.js';
@@ -36,23 +36,26 @@ export interface TailerDeps extends HostFiles {
 }
 
 /**
- * How a stream ended. `short`: it began after the position. `doubt`: it may have skipped or repeated lines.
- * `blocked`: the archive takes no more.
+ * How a stream ended. `short`: it began after the read position. `doubt`: it may have skipped or repeated lines.
+ * `blocked`: the archive accepts no more lines.
  */
 type Outcome = 'ended' | 'short' | 'doubt' | 'blocked';
 
-/** Numbers of last lines among which the position is sought first. To find a time, an engine reads all its files. */
+/**
+ * The read position is first sought among this many last lines, since the engine reads all its files to find a
+ * timestamp.
+ */
 const TAILS = [500, 10_000];
 const ALL = -1;
-/** All that can be asked of a file that begins with a hole. */
+/** The only query that works on a file that begins with a hole (zeros left by a truncation). */
 const LAST = 1;
-/** Lines of the two streams are out of order by less than this. */
+/** Lines of stdout and stderr are out of order by less than this. */
 const DISORDER: Millis = SECOND;
-/** The pace of reading is checked after each part of a second. */
+/** The rate of reading is limited in windows of this length. */
 const PACE: Millis = 100;
 /** A tailer whose last line is younger than this has caught up. */
 const FRESH: Millis = 50;
-/** Checks between two attempts to read a log that the engine refuses. */
+/** How many periodic checks pass between two attempts to read a log that the engine refuses to read. */
 const REFUSED_CHECKS = 30;
 
 export class Tailer {
@@ -64,16 +67,16 @@ export class Tailer {
   readonly #stop = new AbortController();
   #stream = new AbortController();
   #wake: () => void = () => undefined;
-  /** Ends the wait for more lines to gather. */
+  /** Ends the wait for more lines to accumulate. */
   #hurry: () => void = () => undefined;
   #position: Position = {};
   #hasEnded = false;
-  /** Whether the removal of the container waits. */
+  /** Whether the removal of the container is waiting for this tailer. */
   #isAwaited = false;
   #refusal: { message: string; checks: number } | undefined;
   #file: LogFile | undefined;
   #mayBeTruncated = false;
-  /** Whether lines have arrived that were not taken, and no stream has joined the position since. */
+  /** Whether received lines were discarded, and no stream has overlapped the read position since. */
   #lacksLines = false;
   /** Whether lines have arrived since the last check. */
   #hasHeard = false;
@@ -91,7 +94,7 @@ export class Tailer {
     this.done = this.#run();
   }
 
-  /** Why the lines after `since` are not in the archive, if that is no matter of a moment. */
+  /** Why the lines after `since` are not in the archive. Undefined if the tailer is at most briefly behind. */
   get trouble(): { since: Stamp; why: string } | undefined {
     const since = latestOf(this.#position) ?? '';
     if (this.#refusal) return { since, why: this.#refusal.message };
@@ -99,14 +102,13 @@ export class Tailer {
     return isBehind ? { since, why: `the node has read them only up to ${since}` } : undefined;
   }
 
-  /** The container has ended. */
   end(): void {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
     this.#hurry();
     this.#wake();
   }
-  /** The engine is back, or the container runs. */
+  /** Retries at once. Call it when the engine is back, or the container runs. */
   wake(): void {
     this.#wake();
   }
@@ -116,7 +118,10 @@ export class Tailer {
     this.#wake();
   }
 
-  /** Reads the last lines of a container that is about to be removed. What takes too long becomes a gap. */
+  /**
+   * Reads the last lines of a container that is about to be removed. Lines that are not read in time are recorded as a
+   * gap.
+   */
   async finish(): Promise<void> {
     const { clock } = this.#deps;
     this.#isAwaited = true;
@@ -127,7 +132,7 @@ export class Tailer {
     if (!isDone) this.#noteGap('rotated');
   }
 
-  /** Called at intervals. Tries again after a failure, and notices a file that changes while its stream is silent. */
+  /** Called periodically. Retries after a failure, and notices a file that changes while its stream is silent. */
   check(): void {
     const isSilent = !this.#hasHeard;
     this.#hasHeard = false;
@@ -181,7 +186,7 @@ export class Tailer {
     }
     if (this.#file?.hasHole()) return this.#take({ follow, tail: LAST, since: '' });
     const latest = latestOf(this.#position);
-    // An engine counts a tail from where it believes that the file ends.
+    // The engine counts a tail from where it believes that the file ends, which is wrong after a truncation.
     const tails = latest === undefined || this.#mayBeTruncated ? [] : TAILS;
     for (const tail of tails) {
       const outcome = await this.#take({ follow, tail, since: '' }).catch((error: unknown) => {
@@ -238,8 +243,8 @@ export class Tailer {
   }
 
   /**
-   * Takes its time. A flood gets only a share of the processor. And an engine sends each fresh line by itself, which
-   * costs several times as much as a line of a batch.
+   * Adds lines to the archive, and may then sleep, for two reasons. A flood gets only a share of the CPU. And the
+   * engine sends each fresh line separately, which costs several times as much as a line in a batch.
    */
   async #add(lines: readonly Line[]): Promise<void> {
     const { archive, clock } = this.#deps;
@@ -262,14 +267,14 @@ export class Tailer {
   #finalize(): void {
     if (!this.#isStopped) this.#deps.archive.add(this.#origin, [], { ...this.#position, isFinal: true });
   }
-  /** Notes that the lines from the position up to `last` are lost. */
+  /** Records that the lines from the read position up to `last` are lost. */
   #noteGap(cause: Gap['cause'], last = stampAt(this.#deps.clock.now())): void {
     const first = latestOf(this.#position) ?? this.#createdAt;
     this.#deps.archive.addGap(gapOf(this.#origin, { first, last }, cause));
   }
 }
 
-/** Gives each line a Stamp. Some log drivers write other forms of times. */
+/** Gives each line a timestamp in the format of `LogStamp`. Some log drivers write other formats. */
 export function stamped(lines: Line[], clock: Clock): Line[] {
   return lines.map((line) => {
     const timestamp = stampOf(line.timestamp) ?? stampAt(clock.now());

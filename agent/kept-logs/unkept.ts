@@ -1,4 +1,4 @@
-/** Searches the engine's own log of a container, for lines that the node does not keep. */
+/** Searches the engine's own log of a container, for lines that the node's archive does not keep. */
 import { promisify } from 'node:util';
 import { deflateRaw, inflateRaw } from 'node:zlib';
 import { swarmError } from '../../lib/errors.js';
@@ -12,7 +12,9 @@ import type { Candidate, Search } from './search.js';
 
 const [compress, decompress] = [promisify(deflateRaw), promisify(inflateRaw)];
 
-/** An engine sends the oldest line first, so the matches of one search wait here, compressed. */
+/**
+ * The engine sends the oldest line first, so the matches of one search are collected in `pieces`, as compressed blocks.
+ */
 export class UnkeptLines {
   readonly pieces: Candidate[] = [];
   readonly #engine: Pick<Engine, 'logs'>;
@@ -24,7 +26,7 @@ export class UnkeptLines {
     this.#search = search;
   }
 
-  /** Throws LOG_MATCHES_TOO_MANY, and the errors of the engine. What it has read until then counts. */
+  /** Throws LOG_MATCHES_TOO_MANY, and the errors of the engine. The matches found before an error stay in `pieces`. */
   async read(origin: Origin, containerId: string, period: Period): Promise<void> {
     const { request, clock, signal } = this.#search;
     const { pattern = '', stdout = true, stderr = true } = request.filter ?? {};

@@ -1,8 +1,8 @@
-/** The text of a block as the user sees it, which is what searches match. */
+/** Strips colour escape sequences from a block of log lines. Searches match the text as the user sees it. */
 import { ESCAPE_BYTE, stripColours } from '../../lib/ansi.js';
 import type { Block } from './block.js';
 
-/** Its lines have the same numbers as those of the block. */
+/** The lines have the same indexes as in the block. */
 export type VisibleText = Pick<Block, 'text' | 'start'>;
 
 /** A block without colours is not copied. Latin-1 keeps all other bytes as they are, whatever their encoding. */

@@ -1,24 +1,27 @@
-/** Finds the plain words that a pattern needs, so that the slow matcher sees only lines with one of them. Pure. */
+/**
+ * Finds the literal words that a regular expression requires, so that the slow matcher only has to see the lines that
+ * contain such a word. Pure.
+ */
 
 const TOKEN =
   /\\[pPx]\{[^}]*\}|\\[pP].|\\x..|\\\d+|\\.|\[\^?\]?(?:\[:\^?[a-z]+:\]|\\.|[^\]\\])*\]|\{\d+(?:,\d*)?\}|\((?:\?(?:P?<\w+>|[a-zA-Z-]*:))?|./gsu;
 const FLAGS = /\(\?[a-zA-Z-]*\)/;
 const CHARACTER = /^(?:(?![.^$\\{}])[ -~]|\\[!-/:-@[-`{-~ ])$/;
 
-/** Each match contains one of them. The empty word says nothing. */
+/** Every match contains at least one of these words. The empty word is in every line, and so filters nothing. */
 type Words = readonly string[];
-/** A part of a pattern: a plain character, or what is known about anything else. */
+/** A part of a pattern: a literal character, or the words that any other construct requires. */
 type Part = string | Words;
 const ANYTHING: Words = [''];
 
-/** Returns words of ASCII, one of which is in each match of a valid pattern, if letter case is ignored. */
+/** Returns ASCII words such that every match of a valid pattern contains one of them, ignoring case. */
 export function wordsOf(pattern: string): Words {
   const rest = pattern.search(FLAGS) === 0 ? pattern.replace(FLAGS, '') : pattern;
   if (FLAGS.test(rest) || rest.includes('\\Q')) return ANYTHING;
   return group((rest.match(TOKEN) ?? []).reverse());
 }
 
-/** Takes the tokens up to the end of a group. The next one is the last. */
+/** Consumes the tokens up to the end of a group. `tokens` is reversed, so the next token is the last element. */
 function group(tokens: string[]): Words {
   const words: string[] = [];
   const parts: Part[] = [];
@@ -31,7 +34,7 @@ function group(tokens: string[]): Words {
   return [...words, ...longest(parts)];
 }
 
-/** All parts of a sequence must match, so any one will do. Long words are rare. */
+/** All parts of a sequence must match, so the words of any part would do. Longer words occur in fewer lines. */
 function longest(parts: readonly Part[]): Words {
   const shortest = (words: Words): number => Math.min(...words.map(({ length }) => length));
   let best = ANYTHING;

@@ -1,6 +1,6 @@
 /**
- * Checks whether tasks in overlay networks can start on this host. Administrators may remove a necessary program or
- * module, or install it, at any time. Without it, managers place these tasks on other nodes.
+ * Checks whether tasks in overlay networks can start on this host. Administrators may remove or install a required
+ * program or kernel module at any time. While one is missing, managers place these tasks on other nodes.
  */
 import { adviseModules, adviseTool, type Tool } from '../../host/distributions.js';
 import {
@@ -24,7 +24,7 @@ const PERIOD: Millis = 30_000;
 
 interface Program {
   argv: readonly [Tool, string];
-  /** Set if networks do not work without it. */
+  /** Set if networks do not work without this program. */
   isEssential?: true;
 }
 const PROGRAMS: readonly Program[] = [
@@ -52,7 +52,7 @@ export class Ability {
   readonly #ofNetworks: Complaint;
   readonly #ofEncrypted: Complaint;
   readonly #looks = new SingleFlight(() => this.#look());
-  /** What the last trial has refused; "" for nothing. */
+  /** What the kernel has rejected in the last trial (see `runTrial`); "" for nothing. */
   #trialProblem = '';
   /** Why br_netfilter cannot be loaded; "" once it is loaded. Undefined: not known yet. */
   #bridgeFilterError: string | undefined;
@@ -70,12 +70,12 @@ export class Ability {
     const missing = [...this.#missing].flatMap(({ argv: [name], isEssential }) =>
       isEssential ? [`${name} does not run: ${adviseTool(commands.packaging, name)}`] : [],
     );
-    // A network that works counts for more than a trial.
+    // A working network overrides a failed trial.
     return missing.join('; ') || (applier.isWorking ? '' : this.#trialProblem) || applier.refusal;
   }
   /**
-   * The managers decide whether a node without br_netfilter gets tasks. Those that use no virtual address work there,
-   * so it is no `problem`.
+   * A missing br_netfilter is reported as a fault, not as `problem`: tasks that use no virtual IP still work, so the
+   * managers decide whether the node gets tasks.
    */
   get faults(): Fault[] {
     if (!this.#bridgeFilterError) return [];
@@ -84,7 +84,10 @@ export class Ability {
     return [{ code: BRIDGE_FILTER_MISSING, text, detail: this.#bridgeFilterError, advice }];
   }
 
-  /** Tries the rules and devices of a network in a scratch namespace. Only a refusal counts against the host. */
+  /**
+   * Tries to create the rules and devices of a network in a scratch namespace. Only an actual rejection counts against
+   * the host, not a trial that cannot run.
+   */
   async tryNetworks(): Promise<void> {
     const { commands, applier } = this.#options;
     await attempt([], async () => {

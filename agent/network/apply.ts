@@ -1,7 +1,10 @@
 /**
- * Puts the records in force: kernel entries, names, and the end of connections that must move. One run at a time. Each
- * run applies everything that has become due since the last one, and a failed run leaves its work due. After a check of
- * the devices (devices.ts), `followUp` also updates the host's firewall and the name servers.
+ * Applies the managers' network records on this node: it writes the kernel's entries (nftables elements, neighbours,
+ * forwarding entries), updates the DNS names, and ends connections that must move. Runs must not overlap. Each run
+ * applies all records that have become dirty since the last run, and the work of a failed run stays pending.
+ *
+ * After the devices have been reconciled (devices.ts), `syncFirewallAndDns` also updates the host's firewall and the
+ * DNS listeners.
  */
 import type { Clock } from '../../lib/clock.js';
 import { messageOf, type SwarmError } from '../../lib/errors.js';
@@ -37,7 +40,7 @@ import type { Tunnels } from './tunnels/tunnels.js';
 
 export interface ApplyOptions {
   nodeId: string;
-  /** Returns the entries for the ports that this node keeps for itself. */
+  /** Returns the kernel entries for the ports that this node reserves for itself. */
   ownPorts: () => Part;
   clock: Clock;
   log: Log;
@@ -49,14 +52,14 @@ export interface ApplyOptions {
   tunnels: Pick<Tunnels, 'reconcile' | 'noteChange' | 'noteOwnEnd' | 'stop'>;
   selfAddr: () => string;
   nameServer: Pick<NameServer, 'update' | 'listen'>;
-  /** See NetworksOptions. */
+  /** Called after a run has repaired something that another program had changed. */
   onRepaired: (() => void) | undefined;
   sendSyn?: SendSyn | undefined;
 }
 
-/** Work in addition to the changed records. */
+/** What a run must do in addition to applying the changed records. */
 export interface Due {
-  /** State after a check of the devices. Undefined: unchanged. */
+  /** The state after the devices were reconciled. Undefined if unchanged. */
   devices: DevicesState | undefined;
   /** Whether to read the kernel and restore what somebody else has changed. */
   everything: boolean;
@@ -68,6 +71,7 @@ const NAMES_FAIL = retried('network_failed', 'containers there cannot look up na
 
 export class Applier {
   readonly #options: ApplyOptions;
+  /** The desired kernel entries. */
   readonly #want = new Claims<Claimant>();
   readonly #gone: Gone;
   readonly #staleFlows: StaleFlows;
@@ -78,7 +82,7 @@ export class Applier {
   #dirty: Dirty = nothingDirty();
   /** Keys of entries that the last run could not write. */
   #unwritten: ReadonlySet<string> = new Set();
-  /** Changes that the present run applies. */
+  /** The changes that the current run applies. */
   #underWay: Dirty | undefined;
   #devices: Device[] = [];
   #networks: EngineNetwork[] | undefined;
@@ -86,7 +90,10 @@ export class Applier {
   readonly #rebuilt = new Set<string>();
   #failures = new Map<string, SwarmError>();
   #problems: string[] = [];
-  /** Why the kernel has not accepted our table yet. Undefined once it has, since this process started. */
+  /**
+   * Why the kernel has not accepted our nftables table yet. Undefined once it has accepted the table since this process
+   * started.
+   */
   #refusal: string | undefined = '';
 
   constructor(options: ApplyOptions) {
@@ -104,19 +111,19 @@ export class Applier {
   get dirty(): Dirty {
     return this.#dirty;
   }
-  /** Addresses of containers that users run by hand here. The next run considers them. */
+  /** The addresses of this node's standalone containers (`docker run`). The next run takes them into account. */
   set ownContainers(addresses: ReadonlySet<string>) {
     this.#gone.ownContainers = addresses;
   }
-  /** As of the last check. */
+  /** The host's network devices, as of the last check. */
   get devices(): readonly Device[] {
     return this.#devices;
   }
-  /** Undefined until the engine has listed them. */
+  /** Undefined until the engine has listed its networks. */
   get engineNetworks(): readonly EngineNetwork[] | undefined {
     return this.#networks;
   }
-  /** Why a network cannot be used here, if known. Undefined if it exists. */
+  /** Returns why a network cannot be used on this node. Undefined if no failure is known. */
   failure(networkId: string): SwarmError | undefined {
     return this.#failures.get(networkId);
   }
@@ -125,13 +132,16 @@ export class Applier {
     return this.#problems;
   }
   /**
-   * Why no network works on this host: its tools or its kernel have never accepted our table. "" if there is no such
-   * problem.
+   * Why no network works on this host: its tools or its kernel have never accepted our nftables table. "" if there is
+   * no such problem.
    */
   get refusal(): string {
     return this.#refusal ?? '';
   }
-  /** Call it when a trial has judged the host anew. If there are networks, the runs find out. */
+  /**
+   * Call it when a new trial (host/network/trial.ts) has tested the host. If the node has networks, the error stays
+   * until a run succeeds.
+   */
   forgetRefusal(): void {
     if (this.refusal !== '' && this.#options.records.networks.size === 0) this.#refusal = '';
   }
@@ -139,7 +149,7 @@ export class Applier {
   get isWorking(): boolean {
     return this.#options.kernel.hasTable && this.#present().length > 0;
   }
-  /** Whether the last attempt at the table or at a network has failed. */
+  /** Whether the last attempt to create the table or a network has failed. */
   get hasFailed(): boolean {
     return this.refusal !== '' || this.#failures.size > 0;
   }
@@ -148,8 +158,8 @@ export class Applier {
   }
 
   /**
-   * Call it after each change of the records. Names change at once, but include new addresses only when packets can
-   * reach them.
+   * Call it after each change of the records. DNS names change at once, but include a new address only when packets can
+   * reach that address.
    */
   told(): void {
     const { nameServer, records, nodeId } = this.#options;
@@ -162,7 +172,8 @@ export class Applier {
     });
   }
   /**
-   * Applies all due changes. Returns the errors of entries and connections, which stay due. `mayRemove`: see Devices.
+   * Applies all pending changes. Returns the errors; what has failed stays pending. `mayRemove` is whether a manager
+   * has sent a full set of records since this process started.
    */
   async run({ devices, everything }: Due, { mayRemove }: { mayRemove: boolean }): Promise<string[]> {
     const { records, nodeId, tunnels } = this.#options;
@@ -173,7 +184,8 @@ export class Applier {
     this.#dirty = nothingDirty();
     this.#underWay = dirty;
     if (devices?.devices) this.#devices = devices.devices;
-    // Before the first look at the devices, those of an earlier process may be there and in use.
+    // Before the devices are first listed, no extension of the ingress network counts as absent: the devices of an
+    // earlier process may exist and be in use.
     const absent =
       this.#devices.length === 0 ? [] : records.mesh.filter(({ extension, vni }) => extension && !this.isThere(vni));
     records.noteAbsent(
@@ -186,7 +198,8 @@ export class Applier {
     this.#staleFlows.note(dirty);
     this.#want.claim('host', this.#options.ownPorts(), touched);
     if (devices) this.#takeIn(devices, touched);
-    // The kernel accepts no overlapping subnets in a set, and a new network may overlap with one of the engine's.
+    // The kernel accepts no overlapping subnets in a set, and a new network may overlap with one of the engine's own
+    // networks.
     const hasChanged = devices?.networks ?? [...dirty.units].some((unit) => kindOf(unit) === 'network');
     if (this.#networks && hasChanged) this.#want.claim('engine', insidePart(this.#networks, records), touched);
     const { kernel } = this.#options;
@@ -200,7 +213,7 @@ export class Applier {
     if (records.networks.size === 0 && mayRemove && (devices || kernel.isKnown))
       await attempt(errors, () => kernel.remove());
     this.#underWay = undefined;
-    // While the kernel still has old entries, a removed flow may return.
+    // While the kernel still has old entries, a deleted UDP flow may return.
     const isForGood = errors.length === 0;
     await attempt(errors, () => this.#staleFlows.forget(this.#devices, { isForGood }));
     void this.#endConnections(ended);
@@ -217,7 +230,7 @@ export class Applier {
     const unheard = await this.#listen();
     await attempt(problems, async () => faults.note('routes', await this.diversions()));
     this.#problems = unheard === '' ? problems : [...problems, unheard];
-    // What is `left` waits for its containers to end, and harms nothing.
+    // Networks that are `left` only wait for their containers to exit, so they are not a fault.
     faults.noteError(DEVICES_FAIL, unusable.join('; '));
     faults.noteError(NAMES_FAIL, unheard);
   }
@@ -229,15 +242,15 @@ export class Applier {
     return enableHairpins(this.#options, this.#devices);
   }
 
-  /** Stops the work that continues after the runs. */
+  /** Stops the background work that runs have started. */
   async stop(): Promise<void> {
     this.#options.tunnels.stop();
     await Promise.all([this.#forgetting.stop(), this.#resets?.stop()]);
   }
 
   /**
-   * Only tasks of other nodes need resets. This kernel closes the connections of its own containers, and the address of
-   * a container run by hand may have a new owner before any record says so.
+   * Only tasks of other nodes need TCP resets. This kernel closes the connections of its own containers, and the
+   * address of a standalone container may have a new owner before any record says so.
    */
   async #endConnections(ended: ReadonlyMap<string, NetworkEndpoint>): Promise<void> {
     const remote = [...ended].filter(([, { task_id, node_id }]) => task_id !== '' && node_id !== this.#options.nodeId);
@@ -289,8 +302,8 @@ export class Applier {
     if (!kernel.isKnown) this.#staleFlows.noteGap();
     const unexpected = await kernel.repair(this.#want.toMap(), this.#devices);
     if (unexpected.length > 0) this.#staleFlows.noteGap();
-    // This node changes its devices beside these runs, and their entries with them. It certainly does not during a run
-    // for which a check of the devices waits.
+    // This node changes its own devices, and with them their entries, concurrently with these runs. Such a change is
+    // ruled out only during a run for which the device reconciler waits.
     const isUntouched = (device: string): boolean => due.devices !== undefined && !this.#rebuilt.has(device);
     const foreign = unexpected.filter((key) => deviceOf(key) === '' || isUntouched(deviceOf(key)));
     this.#rebuilt.clear();
@@ -319,8 +332,8 @@ const deviceOf = (key: string): string => {
 };
 
 /**
- * Returns entries for the engine's other networks. Packets from there into the ingress network get this node's address,
- * like those from our networks.
+ * Returns entries for the engine's other networks. Packets from those networks into the ingress network get this node's
+ * address, like those from our networks.
  */
 function insidePart(networks: readonly EngineNetwork[], records: Records): Part {
   const own = [...records.networks.values()].flatMap(({ ipam }) =>

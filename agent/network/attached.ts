@@ -1,11 +1,11 @@
 /**
- * Containers in this node's networks that belong to no task. There are two kinds:
- * - Users run them in an attachable network (`docker run --network NAME`), with an address that the engine chose from
- * this node's range. `onAttached` gets all of these whenever they change.
- * - They joined with an address outside the range (`--ip`), which may belong to another container. These are
- * disconnected. There is no other protection on this node: its engine treats each network as a bridge of its own.
+ * Tracks the containers in this node's overlay networks that belong to no task. There are two kinds:
+ * - Standalone containers, which users run in an attachable network (`docker run --network NAME`), with an address that
+ *   the engine has chosen from this node's range. `onAttached` gets all of them whenever they change.
+ * - Containers that have joined with an address outside that range (`--ip`), which may belong to another container.
+ *   They are disconnected. Nothing else on this node prevents this: to the engine, each network is a local bridge.
  *
- * This class watches nothing. Callers start each check.
+ * This class watches nothing. Callers start each scan.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { isOfTask } from '../../engine/own-containers.js';
@@ -25,26 +25,27 @@ export interface AttachedOptions {
   engine: Engine;
   records: Records;
   log: Log;
-  /** Returns the engine's folder: see EngineInfo. */
+  /** Returns the engine's data directory, such as /var/lib/docker. */
   rootDir: () => Promise<string>;
-  /** The next check waits for it. */
+  /** The next scan waits until this callback has resolved. */
   onAttached: (containers: AttachedContainer[]) => Promise<void>;
 }
 
 export class Attached {
   readonly #options: AttachedOptions;
-  /** Undefined before the first check. */
+  /** Undefined before the first scan. */
   #known: AttachedContainer[] | undefined;
   #looking: Promise<void> | undefined;
   #again = false;
   /**
-   * Containers that have entered a network, by place (`placeOf`), until the engine lists them as running. They are
-   * reported early, because answers to their first packets would get lost on nodes that do not know them. Their
-   * resolv.conf is watched meanwhile.
+   * Containers that have connected to a network, but that the engine does not list as running yet, by attachment key.
+   * They are reported early, because responses to their first packets would get lost on nodes that do not know them.
+   * Their resolv.conf is watched meanwhile.
    */
   readonly #entering = new Map<string, { network: NodeNetwork; containerId: string; watching: AbortController }>();
   /**
-   * Places (`placeOf`) that containers have left, until a check confirms it. The engine lists them for a moment longer.
+   * The attachment keys of containers that have disconnected, until a scan confirms that. The engine lists them for a
+   * moment longer.
    */
   readonly #left = new Set<string>();
   /** Files are changed one at a time, in order. */
@@ -58,8 +59,8 @@ export class Attached {
     return this.#known ?? [];
   }
   /**
-   * Checks the containers. One check runs at a time, and the next one finds what changes meanwhile. `networks` returns
-   * the engine's present networks, or undefined if it has not listed them yet.
+   * Scans the containers. One scan runs at a time, and the next scan finds what changes meanwhile. `networks` returns
+   * the engine's current networks, or undefined if the engine has not listed them yet.
    */
   look(networks: () => readonly EngineNetwork[] | undefined): Promise<void> {
     this.#again = true;
@@ -67,7 +68,7 @@ export class Attached {
     return this.#looking;
   }
 
-  /** Call it when a container enters one of the networks, before it runs, or leaves one. Never rejects. */
+  /** Call it when a container connects to one of the networks (before it runs), or disconnects. Never rejects. */
   async moves(network: NodeNetwork, containerId: string, kind: 'connect' | 'disconnect'): Promise<void> {
     const place = placeOf(network.id, containerId);
     this.#endEntering(place);
@@ -88,7 +89,7 @@ export class Attached {
     this.#entering.delete(place);
   }
 
-  /** Changes the name server of the container. */
+  /** Points the container's resolv.conf at our name server, or back at the engine's resolver. */
   async #changeServer(network: NodeNetwork, containerId: string, kind: 'connect' | 'disconnect'): Promise<void> {
     const { log, rootDir } = this.#options;
     const gateway = network.ipam.find(({ subnet }) => !subnet.includes(':'))?.gateway;
@@ -99,7 +100,7 @@ export class Attached {
 
   async #lookWhileDue(networks: () => readonly EngineNetwork[] | undefined): Promise<void> {
     const { log, onAttached } = this.#options;
-    await Promise.resolve(); // `look` must set `#looking` before this method can reset it
+    await Promise.resolve(); // lets `scan` set `#scan` before this method resets it
     while (this.#again) {
       this.#again = false;
       const there = networks();

@@ -1,6 +1,6 @@
 /**
- * Converts changed entries into the input of the programs that write them: `ip -batch`, `bridge -batch` and `nft -f`.
- * Pure.
+ * Converts changes of kernel entries into input for the programs that write them: `ip -batch`, `bridge -batch` and `nft
+ * -f`. An entry's key begins with its kind, followed by its device or nftables set. Pure.
  */
 import { swarmError } from '../../lib/errors.js';
 import { shown } from '../../proto/check.js';
@@ -10,25 +10,25 @@ import { chainRules, isSetName, SETS, TABLE } from '../../host/network/table.js'
 
 export interface EntryChange {
   key: string;
-  /** Present value in the kernel. Undefined: there is no entry. */
+  /** The current value in the kernel. Undefined if there is no entry. */
   have: string | undefined;
-  /** Wanted value. Undefined: there must be no entry. */
+  /** The desired value. Undefined if there must be no entry. */
   want: string | undefined;
 }
 
 /**
- * Commands, in the order in which they must run: a destination is added before packets are sent there, and removed
- * after.
+ * Commands, in the order in which they must run: a destination is added before packets are sent there, and removed only
+ * afterwards.
  */
 export interface Batches {
   /** Additions for ip and bridge. */
   ipAdd: string[];
   bridgeAdd: string[];
-  /** Lines of one transaction. */
+  /** The lines of one nftables transaction. */
   nft: string[];
   bridgeRemove: string[];
   ipRemove: string[];
-  /** Keys of entries that contain unsafe words. They are skipped. */
+  /** The keys of entries that were skipped, because they contain characters that are unsafe in a command. */
   refused: Set<string>;
 }
 
@@ -90,10 +90,13 @@ function addChange(batches: Batches, elements: Elements, { key, have, want }: En
   }
 }
 
-/** A link-local address within the tunnel of encrypted networks is meaningless without its device. */
+/** A link-local address, as used within the WireGuard tunnel, is meaningless without its device. */
 const via = (end: string | undefined): string => (end?.startsWith('fe80:') ? ` via ${WIREGUARD}` : '');
 
-/** The lines of one transaction. Elements are deleted before the chains that they refer to, and added after them. */
+/**
+ * Collects the lines of one nftables transaction. Elements are deleted before the chains that they refer to, and added
+ * after them.
+ */
 class Elements {
   readonly #removed = new Map<string, string[]>();
   readonly #added = new Map<string, string[]>();

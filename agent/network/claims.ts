@@ -1,7 +1,7 @@
 /**
- * Values by key. Several owners can claim a key, and it disappears when the last one releases it. Owners may disagree
- * on a value for a moment, while records change one after the other. Then the first owner in sorted order decides, so
- * the result depends only on the claims, not on their history.
+ * A map whose keys are claimed by owners. Several owners can claim a key, which disappears when the last owner releases
+ * it. Owners may briefly disagree on a value, while they are updated one after the other. The first owner in sorted
+ * order then decides, so the result depends only on the claims, not on their history.
  */
 export class Claims<Owner extends string> {
   readonly #owners = new Map<Owner, ReadonlyMap<string, string>>();

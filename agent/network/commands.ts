@@ -1,6 +1,7 @@
 /**
  * Runs the system's programs that configure networks: ip, bridge, tc, nft, conntrack, iptables, sysctl, modprobe, ss.
- * They are behind an interface, so that tests can replace them and the lab can run them in a host's namespaces.
+ * They are behind an interface, so that tests can replace them and the end-to-end tests can run them in a host's
+ * namespaces.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -20,21 +21,24 @@ import { ProgramFiles } from './program-files.js';
 export type { Outcome };
 
 export interface Commands {
-  /** How this host gets the programs, for advice. Undefined if that is unknown. */
+  /** How this host installs packages, for advice in error messages. Undefined if unknown. */
   readonly packaging?: DistributionPackaging | undefined;
   /** Where sysfs has the network devices. Simulated hosts have no such folder. */
   readonly deviceFolder?: string;
   /**
-   * Runs a program to its end, and resolves with any exit code. A missing program has 127. Throws COMMAND_FAILED if
-   * the host cannot start a process now, or the program takes too long or prints too much.
+   * Runs a program to completion, and resolves with any exit code. A missing program has the code 127. Throws
+   * COMMAND_FAILED if the host cannot start a process now, or the program takes too long or prints too much.
    */
   run(argv: readonly string[], input?: string): Promise<Outcome>;
   /**
-   * Runs a program that reports events, until it ends or `signal` is aborted. It ends with this process too, even after
-   * SIGKILL. Resolves with the reason of its end. Simulated hosts have no such programs.
+   * Runs a program that reports events, until it exits or `signal` is aborted. The program also ends with this process,
+   * even after SIGKILL. Resolves with the reason of its exit. Simulated hosts do not implement this.
    */
   follow?(argv: readonly string[], onLine: (line: string) => void, signal: AbortSignal): Promise<string>;
-  /** Like `run`, for a program that leaves a daemon behind. That gets none of swarmd's share of the host. */
+  /**
+   * Like `run`, for a program that leaves a daemon behind. The daemon runs outside swarmd's cgroup, and so does not use
+   * swarmd's share of the host.
+   */
   startDaemon?(argv: readonly string[]): Promise<Outcome>;
   /** Whether a program would run, as far as that is known without starting it. */
   wouldRun?(program: string): boolean | undefined;
@@ -47,7 +51,10 @@ export async function output(commands: Commands, argv: readonly string[], input?
   throw commandFailed(argv, stderr.trim() || stdout.trim() || `exit code ${String(code)}`);
 }
 
-/** The same for programs that a host may lack: returns undefined if the program is missing or cannot be executed. */
+/**
+ * Like `runForOutput`, for programs that a host may lack. Returns undefined if the program is missing or cannot be
+ * executed.
+ */
 export async function outputIfAny(commands: Commands, argv: readonly string[]): Promise<string | undefined> {
   return readOutputIfAny(argv, await commands.run(argv));
 }
@@ -63,7 +70,9 @@ function readOutputIfAny(argv: readonly string[], { code, stdout, stderr }: Outc
   throw commandFailed(argv, stderr.trim() || `exit code ${String(code)}`);
 }
 
-/** Adds a failure to `errors`, so that other work can continue. */
+/**
+ * Runs `action`, and adds the message of a SwarmError to `errors` instead of throwing, so that other work can continue.
+ */
 export async function attempt(errors: string[], effect: () => Promise<unknown>): Promise<void> {
   try {
     await effect();
@@ -73,7 +82,7 @@ export async function attempt(errors: string[], effect: () => Promise<unknown>):
   }
 }
 
-/** Whether the program exists and runs. Undefined if the host could not try it at present. */
+/** Whether the program exists and runs. Undefined if the host could not try it just now. */
 export async function runs(commands: Commands, argv: readonly string[]): Promise<boolean | undefined> {
   try {
     return commands.wouldRun?.(argv[0] ?? '') ?? (await commands.run(argv)).code === 0;
@@ -89,7 +98,9 @@ const commandFailed = (argv: readonly string[], detail: string, cause?: unknown)
   swarmError('COMMAND_FAILED', { command: argv.slice(0, 4).join(' '), detail: detail.slice(0, DETAIL_MAX) }, { cause });
 
 const DETAIL_MAX = 1000;
-/** The most launchers that wait for work. More are started while more programs run at once. */
+/**
+ * The maximum number of idle launchers (shells that start programs). More are started while more programs run at once.
+ */
 const IDLE_MAX = 3;
 
 /** Folders of administrators' programs. Not every daemon has them on its path. */
@@ -97,15 +108,16 @@ const SBIN = ['/usr/local/sbin', '/usr/sbin', '/sbin', '/usr/local/bin', '/usr/b
 const ENV = { PATH: SBIN.join(':'), LC_ALL: 'C' };
 
 /**
- * Runs a program for as long as the shell's input is open. The kernel closes that when this process ends, however it
- * ends. The shell closes its own output, so that the end of the output shows the end of the program. It ignores signals
- * to the whole process group, because a program in the background ignores some of them too, and would be left alone.
+ * A shell script that runs a program for as long as the shell's stdin is open. The kernel closes that pipe when this
+ * process exits, for whatever reason. The shell closes its own output, so that the end of the output signals the
+ * program's exit. The shell ignores signals to the whole process group, because a background program ignores some of
+ * them too, and would be orphaned.
  */
 const WHILE_INPUT_IS_OPEN = '"$@" & trap "" HUP INT QUIT TERM; exec >&- 2>&-; read -r _; kill -KILL $!; wait $!';
 
 /**
- * Runs a program in a cgroup of its own, if systemd grants one. Without default dependencies, a shutdown does not stop
- * it while tasks are still being withdrawn.
+ * A shell script that runs a program in its own cgroup, if systemd grants one. Without default dependencies, a host
+ * shutdown does not stop the program while tasks are still being drained.
  */
 const IN_OWN_SCOPE = `command -v "$1" >/dev/null || exit 127
 scope='systemd-run --quiet --scope --collect --property=DefaultDependencies=no'
@@ -175,8 +187,8 @@ export class SystemCommands implements Commands {
 }
 
 /**
- * Returns an open file with the text, which is already deleted. nft up to 0.9.8 opens its standard input by name, and
- * that fails for the sockets that Node.js uses as pipes. The file is in memory if there is room.
+ * Returns the descriptor of an already unlinked file with the text. nft up to 0.9.8 opens its standard input by name,
+ * which fails for the sockets that Node.js uses as pipes. The file is in memory if there is space.
  */
 function fileOf(text: string, argv: readonly string[]): number {
   const write = (folder: string): number => {
@@ -199,5 +211,5 @@ function fileOf(text: string, argv: readonly string[]): number {
   }
 }
 
-/** Returns the path by which another process opens a file that this one has open. */
+/** Returns the path by which another process can open a file descriptor of this process. */
 const pathOf = (file: number): string => `/proc/${readlinkSync('/proc/self')}/fd/${file}`;

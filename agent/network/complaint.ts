@@ -1,4 +1,4 @@
-/** A warning about a lasting problem. It is logged once, and again when its reason changes. */
+/** A warning about a persistent problem. It is logged once, and again when its cause changes. */
 import type { Log } from '../../lib/log.js';
 
 export class Complaint {
@@ -11,7 +11,7 @@ export class Complaint {
     this.#message = message;
   }
 
-  /** `err`: the reason; "" if there is no problem. */
+  /** `err` is the current cause, or "" if there is no problem. */
   about(err: string): void {
     if (err !== '') this.#log[err === this.#last ? 'debug' : 'warn']({ err }, this.#message);
     this.#last = err;

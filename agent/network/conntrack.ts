@@ -1,8 +1,8 @@
 /**
- * Removes connections from the kernel's connection tracking. Their packets would otherwise never reach the new rules,
- * because addresses are translated only for a connection's first packet. Over UDP, these are flows that lead somewhere
- * else than a new one would (stale-flows.ts). The change waits for them. Over TCP and SCTP, these are connections to
- * containers that have ended. They are removed in the background.
+ * Deletes entries from the kernel's connection tracking (conntrack). Their packets would otherwise never reach the new
+ * rules, because NAT is decided only for a connection's first packet.
+ * - UDP flows are deleted if they lead somewhere else than a new flow would (stale-flows.ts). A change waits for that.
+ * - TCP and SCTP connections are deleted if they lead to a container that has exited. That happens in the background.
  */
 import { messageOf, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -14,12 +14,14 @@ import type { Dirty, Records } from './records.js';
 import { Suspects, type Flow } from './stale-flows.js';
 
 export interface TrackedFlow extends Flow {
-  /** Where answers go. They differ from the source if a rule has translated it. */
+  /** The address and port to which replies go. They differ from the source if a rule has translated it. */
   replyTo: string;
   replyToPort: string;
 }
 
-/** Reads the output of `conntrack -L -p PROTOCOL`: the addresses of the request, then those of the answer. */
+/**
+ * Parses the output of `conntrack -L -p PROTOCOL`. Each line has the addresses of the request, then those of the reply.
+ */
 function readFlows(listing: string): TrackedFlow[] {
   return listing.split('\n').flatMap((line) => {
     const all = (name: string): string[] =>
@@ -41,7 +43,7 @@ export async function establishedFlows(commands: Commands, addresses: ReadonlySe
   const families = new Set([...addresses].map((address) => (address.includes(':') ? 'ipv6' : 'ipv4')));
   const list = ['conntrack', '-L', '-p', 'tcp', '--state', 'ESTABLISHED', '-f'];
   const listings = await Promise.all([...families].map((family) => outputIfAny(commands, [...list, family])));
-  // A busy node has many others, and reading them in full would hold up the event loop.
+  // A busy node has many other connections, and parsing them all would block the event loop.
   const isMeant = (line: string): boolean => {
     const [, source = '', responder = ''] = /src=(\S+) .*? src=(\S+)/.exec(line) ?? [];
     return addresses.has(source) || addresses.has(responder);
@@ -50,7 +52,8 @@ export async function establishedFlows(commands: Commands, addresses: ReadonlySe
 }
 
 /**
- * Removes the UDP flows that changes have made stale. Those that could not be removed stay due for the next `forget`.
+ * Deletes the UDP flows that changes have made stale. Flows that could not be deleted stay pending for the next call of
+ * `deleteStale`.
  */
 export class StaleFlows {
   readonly #commands: Commands;
@@ -71,8 +74,8 @@ export class StaleFlows {
     this.#suspects.noteAll();
   }
   /**
-   * Removes the stale flows. `isForGood`: the kernel's entries are up to date, so no new ones appear. Throws
-   * COMMAND_FAILED, and LIMIT_REACHED if there were too many for one pass.
+   * Deletes the stale flows. `areEntriesCurrent` says that the kernel's entries are up to date, so that no new stale
+   * flows can appear. Throws COMMAND_FAILED, and LIMIT_REACHED if there were too many flows for one pass.
    */
   async forget(devices: readonly Device[], { isForGood }: { isForGood: boolean }): Promise<void> {
     if (this.#suspects.isEmpty) return;
@@ -89,9 +92,9 @@ export class StaleFlows {
 }
 
 /**
- * Removes stale flows among those that `conntrack -L` lists with the options `listed`. Calls `isStale` again before
- * each removal. Returns how many were left because of the limit. If `conntrack` does not run, all stay until the kernel
- * forgets them; `warnWithoutConntrack` has logged that.
+ * Deletes the stale flows among those that `conntrack -L` lists with `listOptions`. Calls `isStale` again before each
+ * deletion. Returns how many were left because of the limit. If `conntrack` is not installed, all flows stay until they
+ * expire; `warnIfConntrackMissing` has logged that.
  */
 async function forget(
   commands: Commands,
@@ -110,9 +113,9 @@ async function forget(
 }
 
 /**
- * Returns the options for the flows that one command removes. Each command reads all connections of the kernel. Over
- * UDP, changes wait for it, so one command removes the flows of all clients, which are equally stale. The responder is
- * included because a client may have connected again meanwhile, to another backend.
+ * Returns the options that select the flows which one command deletes. Each command reads all connections of the
+ * kernel. For UDP, changes wait for that, so one command deletes the flows of all clients, which are equally stale. The
+ * responder is included because a client may have reconnected to another backend meanwhile.
  */
 function optionsOf(protocol: string, flow: Flow): string[] {
   const { source, destination, sourcePort, destinationPort, responder } = flow;
@@ -129,10 +132,10 @@ const allOf = (addresses: ReadonlySet<string>): readonly string[][] =>
 const MANY = 4;
 
 /**
- * Removes connections to addresses whose containers have ended, in the background, one pass after the other. The kernel
- * keeps some of them for minutes, in the state in which the end of the container left them. A client that uses its port
- * again would be sent to an address without a container. Peers that still send something get a reset, from the rules or
- * from the backend that receives it. After a failure, the connections expire by themselves.
+ * Deletes the connections to addresses whose containers have exited, in the background, one pass at a time. The kernel
+ * keeps some of them for minutes, in the state that they had at the exit. A client that reuses its port would be sent
+ * to an address without a container. Peers that still send something get a reset, from our rules or from the backend
+ * that receives the packet. After a failure, the connections expire by themselves.
  */
 export class Forgetting {
   readonly #commands: Commands;
@@ -155,14 +158,14 @@ export class Forgetting {
     for (const address of addresses) this.#pending.add(address);
     if (this.#pending.size > 0) this.#running ??= this.#run();
   }
-  /** Resolves when no command is under way. The remaining addresses are dropped. */
+  /** Resolves when no command is running. The remaining addresses are dropped. */
   async stop(): Promise<void> {
     this.#stopped = true;
     await this.#running;
   }
 
   async #run(): Promise<void> {
-    await Promise.resolve(); // gathers all addresses of this turn
+    await Promise.resolve(); // batches the addresses of this event loop turn
     while (this.#pending.size > 0 && !this.#stopped) {
       const ended = new Set([...this.#pending].filter((address) => this.#isEnded(address)));
       this.#pending = new Set();

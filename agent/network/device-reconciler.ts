@@ -1,7 +1,7 @@
 /**
- * Compares the engine's networks and the VXLAN devices with the records, and creates missing ones. This happens beside
- * the runs that put records in force: a busy engine takes seconds to answer or to create a network, and backends of
- * names and ports change meanwhile.
+ * Compares the engine's networks and the VXLAN devices with the managers' records, and creates the missing ones. This
+ * loop is separate from the record reconciler, which writes endpoints to the kernel: a busy engine takes seconds to
+ * respond or to create a network, and the backends of names and ports keep changing meanwhile.
  */
 import { SingleFlight } from '../../lib/single-flight.js';
 import type { Applier } from './apply.js';
@@ -12,7 +12,7 @@ import type { Records } from './records.js';
 export interface DeviceReconcilerOptions extends Conditions {
   devices: Pick<Devices, 'reconcile'>;
   records: Records;
-  /** Applies the state that was found. */
+  /** Applies the device state that a check has found. */
   enforcement: Pick<RecordReconciler, 'request'>;
   applier: Pick<Applier, 'followUp' | 'problems'>;
   /** Called after each check with all remaining problems; "" for none. */
@@ -22,9 +22,9 @@ export interface DeviceReconcilerOptions extends Conditions {
 export class DeviceReconciler {
   readonly #options: DeviceReconcilerOptions;
   readonly #reconciliations = new SingleFlight(() => this.#look());
-  /** Whether the next check covers everything. */
+  /** Whether the next check also repairs what other programs have changed. */
   #atEverything = false;
-  /** Networks that have changed since the last check began, and those that the present check covers. */
+  /** Networks that have changed since the last check began, and those that the current check covers. */
   #changed = new Set<string>();
   #underWay = new Set<string>();
   #followingUp = Promise.resolve();
@@ -42,16 +42,16 @@ export class DeviceReconciler {
     return !this.#changed.has(networkId) && !this.#underWay.has(networkId);
   }
 
-  /** Runs a check that begins after this call. Resolves with its outcome. */
+  /** Runs a check that begins after this call. Resolves with its result. */
   look(): Promise<Outcome> {
     return this.#reconciliations.ask();
   }
-  /** The same, but also restores what somebody else has changed. */
+  /** Like `reconcile`, but also restores what somebody else has changed. */
   check(): Promise<Outcome> {
     this.#atEverything = true;
     return this.look();
   }
-  /** The same, but does not let the kernel's table and entries wait for the engine. */
+  /** Like `checkAll`, but repairs the kernel's table and entries first, without waiting for the engine. */
   async checkKernelFirst(): Promise<Outcome> {
     await this.#options.enforcement.request({ everything: true });
     return this.look();

@@ -1,10 +1,10 @@
 /**
- * The engine's networks and the kernel's devices for this node's networks. Reads them, plans changes (plan-devices.ts),
- * and makes these.
+ * Manages the engine's bridge networks and the kernel's devices for this node's overlay networks. It reads them, plans
+ * the changes (plan-devices.ts), and carries the plan out.
  *
- * Owns: the engine's networks with the label of a cluster network, and devices with our names. A network with running
- * containers is not removed: the engine refuses, and the removal is retried. But if the bridge of a network is gone,
- * its containers reach nothing, and are disconnected.
+ * It owns the engine's networks with the label of a cluster network, and the devices with our names. A network with
+ * running containers is not removed: the engine refuses, and the removal is retried. But if the bridge of a network is
+ * gone, its containers reach nothing, and are disconnected.
  */
 import { messageOf, SwarmError, swarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
@@ -35,15 +35,15 @@ import { ownEndOf, type OwnEnd } from './tunnels/own-end.js';
 export interface DevicesState {
   /** All devices of the host after the changes. Undefined if they could not be listed. */
   devices: Device[] | undefined;
-  /** The engine's networks. Undefined if it could not list them. */
+  /** The engine's networks. Undefined if the engine could not list them. */
   networks: EngineNetwork[] | undefined;
-  /** Why a network does not exist here, by its id. */
+  /** Why a network does not exist on this node, by network id. */
   failures: Map<string, SwarmError>;
   /** Names of devices that were created again or removed. Their kernel entries are gone. */
   replaced: Set<string>;
   /** What could not be removed yet, as messages. */
   left: string[];
-  /** Undefined if the check has failed. */
+  /** The state of this node's end of the WireGuard tunnels. Undefined if the check has failed. */
   ownEnd?: OwnEnd;
 }
 
@@ -58,7 +58,10 @@ export interface DevicesOptions {
 }
 
 export interface ReconcileOptions {
-  /** Whether a manager has sent a full set since this process started. Otherwise, unknown networks and devices stay. */
+  /**
+   * Whether a manager has sent a full set of records since this process started. Otherwise, unknown networks and
+   * devices stay.
+   */
   mayRemove: boolean;
   /** When aborted, no further changes begin. */
   signal?: AbortSignal;
@@ -74,7 +77,7 @@ export class Devices {
     this.#mtuErrors = new MtuErrors(options);
   }
 
-  /** Returns the engine's facts, which do not change while it runs. */
+  /** Returns the engine's info. It is cached, since it does not change while the engine runs. */
   async engineInfo(): Promise<EngineInfo> {
     this.#engineInfo ??= this.#options.engine.info();
     try {
@@ -84,7 +87,7 @@ export class Devices {
       throw error;
     }
   }
-  /** Drops the known facts, because the engine may have been replaced. */
+  /** Drops the cached info. Call it after a reconnect, because the engine may have been replaced. */
   engineCameBack(): void {
     this.#engineInfo = undefined;
   }
@@ -113,7 +116,7 @@ export class Devices {
     return this.reconcile([], { mayRemove: true });
   }
 
-  /** Reads the present state and makes the necessary changes. */
+  /** Reads the current state and makes the necessary changes. */
   async reconcile(wanted: readonly NodeNetwork[], options: ReconcileOptions): Promise<DevicesState> {
     const { engine, commands, log, nodeId, selfAddr } = this.#options;
     const state: DevicesState = {
@@ -124,7 +127,7 @@ export class Devices {
       left: [],
     };
     try {
-      // In this order: a starting engine answers only when its bridges exist.
+      // In this order: a starting engine responds only when its bridges exist.
       const networks = await engine.listNetworks();
       const { devices, tunnel } = await this.#withTunnel(wanted, networks, await this.look());
       state.devices = devices;
@@ -272,7 +275,7 @@ export class Devices {
 const isEmpty = ({ removeNetworks, deleteLinks, make }: DevicePlan): boolean =>
   removeNetworks.length + deleteLinks.length + make.size === 0;
 
-/** If the engine refuses a network, that is final. Other errors may be temporary and are retried. */
+/** If the engine rejects a network, that is final. Other errors may be temporary and are retried. */
 function explained(name: string, error: SwarmError): SwarmError {
   const code = error.retryable ? 'NETWORK_NOT_READY' : 'NETWORK_UNUSABLE';
   return swarmError(code, { name, detail: error.message }, { cause: error });

@@ -1,6 +1,6 @@
 /**
- * Finds policy rules that lead the subnets of overlay networks away from their bridges, as a VPN with a default route
- * in its own table does. Such a rule may be a deliberate kill switch, so it is reported, and not overridden.
+ * Finds policy routing rules that lead the subnets of overlay networks away from their bridges, as a VPN with a default
+ * route in its own table does. Such a rule may be a deliberate kill switch, so it is reported, and not overridden.
  */
 import { isIP } from 'node:net';
 import { formatAddress, sizeOf, subnetOf, type Family } from '../../lib/ip.js';
@@ -11,6 +11,7 @@ import { line } from '../../host/network/line.js';
 import { isOwnDevice } from '../../host/network/names-of-devices.js';
 import { answerOf } from './readback.js';
 
+/** A route as `ip -json route get` prints it. */
 interface ChosenRoute {
   dst: string;
   dev?: string;

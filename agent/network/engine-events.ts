@@ -1,4 +1,4 @@
-/** Subscribes to the engine's network events, and again after each end. */
+/** Subscribes to the engine's network events, and resubscribes with backoff whenever the stream ends. */
 import type { Backoff } from '../../lib/backoff.js';
 import { pause, type Clock } from '../../lib/clock.js';
 import { messageOf, SwarmError } from '../../lib/errors.js';
@@ -40,7 +40,7 @@ async function subscription(options: EngineEventsOptions, signal: AbortSignal): 
   signal.addEventListener('abort', onAbort);
   const beginning = engine.watchNetworks(onEvent, ended);
   try {
-    await Promise.race([beginning, end]); // an engine that hangs must not delay the end of swarmd
+    await Promise.race([beginning, end]); // a hung engine must not delay swarmd's exit
     if (signal.aborted) return signal.reason;
     backoff.reset();
     onBegun();

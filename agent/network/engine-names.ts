@@ -1,6 +1,7 @@
 /**
- * Names in the engine's own networks, such as those of a Compose project. A container that users run by hand in one of
- * our networks asks us for all names (resolv-file.ts), and not its engine's resolver, which knows these.
+ * Resolves names in the engine's own networks, such as those of a Compose project. A standalone container (`docker
+ * run`) in an overlay network sends all its queries to our DNS server (resolv-file.ts), and so bypasses the engine's
+ * resolver, which knows these names.
  */
 import { sleep, type Clock, type Millis } from '../../lib/clock.js';
 import { messageOf } from '../../lib/errors.js';
@@ -8,21 +9,20 @@ import type { Log } from '../../lib/log.js';
 import type { Engine, EngineNetwork, NetworkContainer } from '../engine/engine.js';
 import { NETWORK_LABEL } from '../../engine/labels.js';
 
-/** Time for which results are kept: as long as clients may cache our answers. */
+/** As long as clients may cache our answers. */
 const FRESH: Millis = 1000;
-/** Pause between attempts. An engine lists a container a moment after its start. */
+/** The engine lists a container only a moment after its start. */
 const LISTED: Millis = 100;
 const LOOKS = 4;
-/** Resolvers give up after five seconds. Until then, other servers must be asked, even if the engine hangs. */
+/** Resolvers give up after five seconds. The upstream servers must be tried before that, even if the engine hangs. */
 const PATIENCE: Millis = 1000;
-/** Networks in which containers have no names. */
 const NAMELESS: ReadonlySet<string> = new Set(['bridge', 'host', 'none']);
 
 type Names = ReadonlyMap<string, readonly string[]>;
 
 interface Known {
   names: Promise<Names>;
-  /** Undefined until the engine has answered. */
+  /** Undefined until the engine has responded. */
   until?: Millis;
 }
 
@@ -32,7 +32,7 @@ export class EngineNames {
   readonly #engine: Lists;
   readonly #clock: Clock;
   readonly #log: Log;
-  /** By the address of the container that asks. */
+  /** By the address of the container that sent the query. */
   readonly #known = new Map<string, Known>();
 
   constructor({ engine, clock, log }: { engine: Lists; clock: Clock; log: Log }) {
@@ -85,7 +85,7 @@ export class EngineNames {
     const ids = networks.map(({ id }) => id);
     await this.#engine.networkContainers(ids, (one) => {
       all.push(one);
-      return false; // the list alone has enough details
+      return false; // the list has enough details, so inspect none
     });
     const asker = all.find(({ addresses }) => addresses.includes(source))?.id;
     if (asker === undefined) return undefined;

@@ -19,7 +19,7 @@ export interface InForce {
   tunnel?: TunnelState | undefined;
 }
 
-/** `records` contain the users' names of networks. The kernel has only numbers. */
+/** `records` provide the names of networks. The kernel has only their VNIs. */
 export function factsInForce({ networks, devices, entries, tunnel }: InForce, records: Records): NetworkFact[] {
   const applied: NetworkFact[] = [];
   const userName = (id: string): string => records.networks.get(id)?.name ?? id;
@@ -46,7 +46,8 @@ export function factsInForce({ networks, devices, entries, tunnel }: InForce, re
   const inTunnel = [...records.peers.values()].filter(({ wireguard_key }) => tunnel?.peers.has(wireguard_key));
   if ([...records.networks.values()].some(isEncrypted))
     applied.push(...inTunnel.map(({ addr, wireguard_key }) => facts.tunnel(addr, wireguard_key)));
-  // Managers do not know which transport a pair has chosen, and name the peer by its address for both.
+  // Managers do not know whether two nodes use WireGuard or plain VXLAN, so the peer is named by its host address in
+  // both cases.
   const addrByEnd = new Map(inTunnel.map((peer) => [tunnelEndOf(peer), peer.addr]));
   const nodeAddresses = new Set<string>();
   for (const [key, value] of entries) if (/^element node_addresses6? /.test(key)) nodeAddresses.add(value);
@@ -76,8 +77,8 @@ const isSame = (a: Subnet, b: Subnet): boolean =>
   canonicalAddress(a.gateway) === canonicalAddress(b.gateway);
 
 /**
- * Finds containers of this node that others cannot reach, because the engine gave them other hardware addresses than
- * those in the records.
+ * Finds containers of this node that others cannot reach, because the engine gave them other MAC addresses than those
+ * in the records.
  */
 export async function misaddressed(
   engine: Pick<Engine, 'networkContainers'>,
@@ -98,7 +99,7 @@ export async function misaddressed(
   });
 }
 
-/** Returns the backends from which a verdict such as "goto N3" chooses. */
+/** Returns the backends from which an nftables verdict such as "goto N3" chooses. */
 function drawn(entries: Part, verdict: string | undefined, key: (i: number) => string): string[] {
   const count = backendsOf(verdict?.replace('goto ', '') ?? '');
   return Array.from({ length: count }, (_, i) => entries.get(key(i))).flatMap((backend) => backend ?? []);

@@ -1,11 +1,12 @@
 /**
- * Rules in the host's own firewall. They allow published ports to lead into the ingress network, because the engine
- * drops forwarded packets by default. They also allow containers to reach our name server, packets of encrypted
- * networks to leave their tunnel, and answers to probes (paths/), because a firewall may drop all incoming packets. Our
- * own table decides which container may ask which gateway. Each rule has a comment by which we find it again.
+ * Our rules in the host's own firewall (iptables, and the nftables chains of other programs). They let published ports
+ * lead into the ingress network, because the engine drops forwarded packets by default. Since a firewall may drop all
+ * incoming packets, they also accept DNS queries of containers, VXLAN packets from the WireGuard tunnel, and replies to
+ * path probes (paths/). Our own nftables table decides which container may query which gateway. Each rule has a comment
+ * by which we find it again.
  *
- * Users save their firewall with `nft list ruleset`, and one rule that does not load again costs them all others. So no
- * rule may need a device, or a match that nft cannot translate, such as an ICMP code.
+ * Users save their firewall with `nft list ruleset`, and one rule that fails to load again costs them all the others.
+ * So no rule may need a device to exist, or use a match that nft cannot translate, such as an ICMP code.
  */
 import { attempt, output, outputIfAny, type Commands } from './commands.js';
 import { FALLBACK_TABLE } from '../../host/network/fallback-table.js';
@@ -25,14 +26,15 @@ export const mayHaveOurRules = (chain: string): boolean =>
   CROSSING.some((name) => name === chain) || /input/i.test(chain);
 
 export interface Rule {
+  /** `crossing` stands for the chain of forwarded packets: one of FORWARD_CHAINS. */
   where: 'crossing' | 'INPUT';
   /** In the notation of `iptables -S`. */
   text: string;
 }
 
 /**
- * Returns the rules that this host needs. `meshBridges`: those of the ingress networks here. `hasNetworks`: whether
- * this node has any of our networks.
+ * Returns the iptables rules that this host needs. `meshBridges` are the bridges of the ingress network and its
+ * extensions. `hasNetworks` is whether this node has any overlay network.
  */
 export function wantedRules(meshBridges: readonly string[], hasNetworks: boolean): Rule[] {
   const comment = `-m comment --comment ${COMMENT}`;
@@ -52,7 +54,7 @@ export function wantedRules(meshBridges: readonly string[], hasNetworks: boolean
   return [...crossing, ...(hasNetworks ? [...questions, answers] : [])];
 }
 
-/** Returns the commands that make the rules equal to `wanted`. `listing`: the output of `iptables -S`. */
+/** Returns the commands that make our rules equal to `desired`. `listing` is the output of `iptables -S`. */
 export function planRules(listing: string, wanted: readonly Rule[]): string[][] {
   const lines = listing.split('\n');
   const crossing = lines.includes(`-N ${CROSSING[0]}`) ? CROSSING[0] : CROSSING[1];
@@ -72,8 +74,8 @@ export function planRules(listing: string, wanted: readonly Rule[]): string[][] 
 }
 
 /**
- * Returns the rules for ip6tables that encrypted networks need. `port`: that of VXLAN in the tunnel; undefined if there
- * is no encrypted network.
+ * Returns the ip6tables rules that encrypted networks need. `port` is the VXLAN port within the tunnel, or undefined if
+ * there is no encrypted network.
  */
 export const tunnelRules = (port: number | undefined): Rule[] =>
   port === undefined
@@ -89,7 +91,7 @@ export const tunnelRules = (port: number | undefined): Rule[] =>
         },
       ];
 
-/** Makes the rules equal to `wanted`. Does nothing if the host does not have the program. */
+/** Makes our rules equal to `desired`. Does nothing if the host does not have the program. */
 export async function keepRules(
   commands: Commands,
   program: 'iptables' | 'ip6tables',
@@ -118,10 +120,10 @@ function read<T>(json: string, kind: string): T[] {
   return answerOf('nft list', json, { nftables: [] }, ofKind);
 }
 
-/** Tables that iptables keeps in nftables. It does not understand foreign rules there. */
+/** Tables that iptables keeps in nftables. iptables does not understand foreign rules there. */
 const OF_IPTABLES = new Set(['filter', 'mangle', 'raw', 'security']);
 
-/** Returns the chains of other programs that decide about incoming packets. `json`: the output of `nft list chains`. */
+/** Returns the chains of other programs that filter incoming packets. `json` is the output of `nft list chains`. */
 export function inputChains(json: string): Chain[] {
   return read<Chain>(json, 'chain').filter(({ family, table, name, type, hook }) => {
     const isOther =
@@ -135,11 +137,11 @@ export interface Opening {
   /** Family of the addresses. Chains of family "inet" have both. */
   family: 'ip' | 'ip6';
   comment: string;
-  /** Undefined: no packets need this at present. */
+  /** The nftables expression that matches the packets. Undefined if the opening is not needed at the moment. */
   match: string | undefined;
 }
 
-/** `port`: see `tunnelRules`. */
+/** `port` is the VXLAN port within the tunnel, or undefined if there is no encrypted network. */
 export const openings = (hasNetworks: boolean, port: number | undefined): Opening[] => [
   // Earlier versions opened port 53 with this comment.
   { family: 'ip', comment: COMMENT, match: undefined },
@@ -155,7 +157,7 @@ export const openings = (hasNetworks: boolean, port: number | undefined): Openin
   },
 ];
 
-/** The same for the answers to this node's probes. */
+/** Returns the openings for the ICMP replies to this node's path probes. */
 export const probeOpenings = (hasNetworks: boolean, port: number | undefined): Opening[] => [
   {
     family: 'ip',
@@ -170,8 +172,8 @@ export const probeOpenings = (hasNetworks: boolean, port: number | undefined): O
 ];
 
 /**
- * Returns nft commands after which the chain has one rule for each opening, if it may drop these packets. `json`: the
- * listing of the chain.
+ * Returns the nft commands after which the chain has one rule for each opening whose packets it might drop. `json` is
+ * the listing of the chain.
  */
 export function planChain(chain: Chain, json: string, wanted: readonly Opening[]): string[] {
   const place = `${chain.family} ${chain.table} ${chain.name}`;

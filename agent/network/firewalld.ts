@@ -1,6 +1,7 @@
 /**
  * Binds our devices to firewalld's zone `trusted`. From 2.2 on, firewalld lets no other program change its table. Our
- * own table limits what comes from the tunnel and from internal networks: see its chains `decrypted` and `sealed`.
+ * own nftables table (host/network/table.ts) limits what comes from the tunnel and from internal networks: see its
+ * chains `decrypted` and `sealed`.
  */
 import { LISTING_COMMANDS } from '../../model/firewall/blocked-ports.js';
 import { parseZoneChain } from '../../model/firewall/firewalld.js';
@@ -11,17 +12,21 @@ import { isOwnDevice, WIREGUARD } from '../../host/network/names-of-devices.js';
 import type { Device } from './readback.js';
 
 /**
- * The engine binds most bridges to its zone `docker`, which accepts all too. It misses them if firewalld starts later,
- * and old engines miss those of internal networks. It fails for a name that has a zone already, but not for a wildcard.
+ * The engine binds most bridges to its zone `docker`, which also accepts everything. The engine misses them if
+ * firewalld starts later, and old engines miss those of internal networks. The engine fails for a bridge whose name is
+ * already bound to a zone, but not if only a wildcard matches it.
  */
 const ALL_BRIDGES = `${BRIDGES}+`;
 
 const TRUSTED = 'trusted';
 
-/** The zone of each name that has one. A wildcard ends with "+". */
+/** The zone of each interface name that has one. A wildcard ends with "+". */
 export type Zones = ReadonlyMap<string, string>;
 
-/** Reads firewalld's table, since firewall-cmd needs too much processor time for each check. Throws COMMAND_FAILED. */
+/**
+ * Reads the bindings from firewalld's nftables table, since firewall-cmd needs too much CPU time to run at each check.
+ * Throws COMMAND_FAILED.
+ */
 export async function readZones(commands: Commands): Promise<Zones> {
   const rules = await output(commands, LISTING_COMMANDS.nft);
   const zones = new Map<string, string>();
@@ -33,8 +38,8 @@ export async function readZones(commands: Commands): Promise<Zones> {
 }
 
 /**
- * Returns the names to bind. The wildcard opens all ports of the host, so it is only for bridges that neither the engine
- * nor the administrator has given a zone, and must not match somebody's own device, such as sw-lan.
+ * Returns the interface names to bind. The wildcard opens all ports of the host, so it is only for bridges that neither
+ * the engine nor the administrator has given a zone, and must not match somebody's own device, such as sw-lan.
  */
 export function namesToTrust(devices: readonly Device[], zones: Zones): string[] {
   const bridges = devices.map(({ name }) => name).filter((name) => name.startsWith(BRIDGES));
@@ -56,7 +61,7 @@ export const refusalToTrust = (names: readonly string[]): FaultKind => ({
   advice: `Run "${commandFor('change', names).join(' ')}" on that host, and again with --permanent`,
 });
 
-/** Binds these names and releases our others, now and for later reloads and boots. Throws COMMAND_FAILED. */
+/** Binds these interfaces and unbinds our other ones, both at runtime and permanently. Throws COMMAND_FAILED. */
 export async function keepTrusted(commands: Commands, wanted: readonly string[], zones: Zones): Promise<void> {
   const isBound = (name: string): boolean => zones.get(name) === TRUSTED;
   const wrong = [WIREGUARD, ALL_BRIDGES].filter((name) => isBound(name) !== wanted.includes(name));

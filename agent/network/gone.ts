@@ -1,8 +1,11 @@
 /**
- * Addresses whose containers have ended, or whose tasks were replaced on a lost node. Connections to them end with the
- * next packet, instead of waiting for answers that never come. An address stays here until a record uses it again, its
- * network is removed, or `network_gone_ms` have passed. Its kernel entries are claimed like all others. So a failed run
- * leaves none behind that would end connections of the next container with this address.
+ * Tracks "gone" addresses: those whose containers have exited, or whose tasks were replaced on a lost node. They are
+ * listed in an nftables set, so that connections to them are reset at the next packet instead of waiting for responses
+ * that never come. An address stays gone until a record uses it again, its network is removed, or `network_gone_ms`
+ * have passed.
+ *
+ * The set's elements are part of the desired state, like all other kernel entries. So a failed run leaves none behind
+ * that would reset connections of the next container with the address.
  */
 import type { Clock, Millis } from '../../lib/clock.js';
 import { canonicalAddress } from '../../lib/ip.js';
@@ -13,8 +16,8 @@ import { entry } from './program.js';
 import type { Dirty, Records, Unit } from './records.js';
 
 /**
- * Owners of claimed entries: a record, this node itself, other networks of the engine, or an address whose container
- * has ended.
+ * The owner of a desired kernel entry: a record, this node itself, the engine's other networks, the MSS clamps, or a
+ * gone address.
  */
 export type Claimant = Unit | 'host' | 'engine' | 'clamps' | `gone/${string}`;
 
@@ -30,20 +33,20 @@ export class Gone {
   }
 
   /**
-   * Addresses of containers that users run by hand on this node. It knows them before any other node, and before there
-   * is a record.
+   * The addresses of this node's standalone containers (`docker run`). The node knows them before any other node, and
+   * before there is a record.
    */
   set ownContainers(addresses: ReadonlySet<string>) {
     this.#ownContainers = addresses;
   }
 
-  /** Whether the container with this address has ended, and no other one has it yet. */
+  /** Whether the container with this address has exited, and no other container has the address yet. */
   has(address: string): boolean {
     return this.#known.has(address) && !this.#isAssigned(address);
   }
   /**
-   * Claims entries for the endpoints that have ended. Adds to `touched` the keys whose value may have changed. Returns
-   * the new addresses, each with its endpoint.
+   * Claims kernel entries in `desired` for the endpoints that are gone, and releases the expired ones. Adds to
+   * `touched` the keys whose value may have changed. Returns the newly gone addresses, each with its endpoint.
    */
   note({ endpoints }: Dirty, want: Claims<Claimant>, touched: Set<string>): Map<string, NetworkEndpoint> {
     const ended = new Map<string, NetworkEndpoint>();

@@ -1,4 +1,4 @@
-/** Keeps the host's own firewalls open for this node's networks, and reports those that refuse. */
+/** Keeps the host's own firewalls open for this node's networks, and reports those that reject our rules. */
 import type { Log } from '../../lib/log.js';
 import { FIREWALLD_TABLE } from '../../model/firewall/firewalld.js';
 import { usesTunnel } from '../../model/network/encryption.js';
@@ -45,7 +45,10 @@ export class HostFirewall {
     this.#refused = new Complaint(options.log, 'a firewall on this host refuses the rules for overlay networks');
   }
 
-  /** Returns the errors that are worth a quick retry. A table's owner does not change its mind so soon. */
+  /**
+   * Returns the errors that are worth a quick retry. A rejection by the program that owns a table is not among them,
+   * since it will not change soon.
+   */
   async keep(devices: readonly Device[]): Promise<string[]> {
     const { commands, records, faults } = this.#options;
     const hasNetworks = records.networks.size > 0;
@@ -58,7 +61,7 @@ export class HostFirewall {
     const others = chains.filter((chain) => !ofFirewalld.includes(chain));
     const refusals = await keepInputChains(commands, others, wanted);
 
-    // Either way opens firewalld: rules if it does not own its table, and else the zone.
+    // Either method opens firewalld: our rules if firewalld has not locked its table, and otherwise the zone `trusted`.
     const isOwned = (await keepInputChains(commands, ofFirewalld, wanted)).length > 0;
     let trusted = [WIREGUARD];
     const zoneErrors: string[] = [];

@@ -24,7 +24,9 @@ const AFTER_NOTICE: Millis = 500;
 
 type Found = HostSubnet & { block: Block };
 
-/** Reads the output of ROUTES. Private and large subnets come first, since the end of a long list is not reported. */
+/**
+ * Parses the output of LIST_ROUTES. Private and large subnets come first, since the end of a long list is not reported.
+ */
 function routesIn(json: string): Found[] {
   const routes = answerOf('ip route', json, [], (answer: (RouteAnswer & { type?: string; protocol?: string })[]) =>
     answer.flatMap(({ dst, dev: device = '', type = 'unicast', protocol }): Found[] => {
@@ -65,7 +67,10 @@ export class HostSubnets {
   readonly #options: HostSubnetsOptions;
   readonly #looks = new SingleFlight(() => this.#look());
   readonly #complaint: Complaint;
-  /** They stay, because an administrator or a backup server connects only now and then. */
+  /**
+   * The subnets of hosts with which this host has had a connection. They are never dropped, because an administrator or
+   * a backup server connects only now and then.
+   */
   readonly #contacts = new Set<string>();
   #known: readonly HostSubnet[] | undefined;
   #noticed = new AbortController();
@@ -88,7 +93,7 @@ export class HostSubnets {
   noticed(): void {
     this.#noticed.abort();
   }
-  /** Looks after notices and periodically, until `signal` is aborted. */
+  /** Refreshes the subnets after route changes and periodically, until `signal` is aborted. */
   async watch(signal: AbortSignal): Promise<void> {
     const { clock } = this.#options;
     signal.addEventListener('abort', () => this.noticed());

@@ -1,6 +1,7 @@
 /**
- * The entries of program.ts in the kernel: reads them, and changes them with as few commands as possible. Remembers
- * what it has written, but reads the kernel again after a failed command.
+ * Reads and writes the kernel's network entries: the elements of our nftables table, neighbours, forwarding entries and
+ * bridge addresses. It uses as few commands as possible. It caches what it has written, but reads the kernel again
+ * after a failed command.
  */
 import { SwarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
@@ -15,7 +16,7 @@ import { NFT_LIST, TABLE, tableText, TIMEOUTS_PROBE } from '../../host/network/t
 
 export interface KernelRead {
   entries: Part;
-  /** Undefined: our table does not exist. */
+  /** The table's rules and declarations, without elements. Undefined if our table does not exist. */
   structure: string | undefined;
   /** Whether somebody has removed our table or changed its rules. */
   isAltered: boolean;
@@ -24,7 +25,7 @@ export interface KernelRead {
 export class Kernel {
   readonly #commands: Commands;
   readonly #log: Log;
-  /** Present entries. Undefined: unknown. */
+  /** The cached entries. Undefined if they are unknown. */
   #have: Part | undefined;
   /** The table without its elements, as the kernel listed it after it was created. */
   #structure: string | undefined;
@@ -53,8 +54,9 @@ export class Kernel {
   }
 
   /**
-   * Reads the kernel, and repairs differences from `want`, in the entries and in the table as a whole. Entries of
-   * missing devices wait for these. Returns what somebody else has changed since the last known state.
+   * Reads the kernel, and repairs all differences from `desired`, in the entries and in the table as a whole. Entries
+   * of missing devices are skipped until the devices exist. Returns the keys that somebody else has changed since the
+   * last known state.
    */
   async repair(want: ReadonlyMap<string, string>, devices: readonly Device[]): Promise<string[]> {
     const known = this.#have;
@@ -69,7 +71,10 @@ export class Kernel {
     return foreign;
   }
 
-  /** Changes the entries with these keys to the values of `want`. Throws COMMAND_FAILED. Then `mend` must be called. */
+  /**
+   * Sets the entries with these keys to their desired values. Throws COMMAND_FAILED, after which `repair` must be
+   * called.
+   */
   async change(
     keys: Iterable<string>,
     want: (key: string) => string | undefined,
@@ -86,11 +91,11 @@ export class Kernel {
     if (changes.length > 0) await this.#carryOut(changes, toBatches(changes));
   }
 
-  /** Drops the entries that were removed with their devices. */
+  /** Drops the cached entries of devices that were removed. */
   forget(devices: ReadonlySet<string>): void {
     for (const key of this.#have?.keys() ?? []) if (devices.has(deviceOf(key) ?? '')) this.#have?.delete(key);
   }
-  /** Whether the present entries are known, so that `change` can be used. */
+  /** Whether the current entries are known, so that `change` can be used. */
   get isKnown(): boolean {
     return this.#have !== undefined;
   }
@@ -99,7 +104,7 @@ export class Kernel {
     return this.#structure !== undefined;
   }
 
-  /** Why our table has no `ct timeout`; "" if it has, or there is no table. */
+  /** Why our table has no `ct timeout`; "" if it has one, or there is no table. */
   get timeoutsRefusal(): string {
     return this.hasTable ? this.#timeoutsRefusal : '';
   }
@@ -113,7 +118,7 @@ export class Kernel {
   /** A new table is created with its elements in one transaction: without them, every connection would be refused. */
   async #createTable(elements: readonly string[]): Promise<void> {
     const failure = await failureOf(this.#load([tableText(), ...elements]));
-    // nft's error does not tell a missing feature from other failures, some of which pass.
+    // nft's error does not distinguish a missing kernel feature from other failures, some of which are temporary.
     const refusal = failure && (await failureOf(output(this.#commands, TIMEOUTS_PROBE.argv, TIMEOUTS_PROBE.input)));
     if (failure && !refusal) throw failure;
     if (refusal) await this.#load([tableText({ hasTimeouts: false }), ...elements]);
@@ -131,8 +136,8 @@ export class Kernel {
     return undefined;
   }
   /**
-   * Runs the commands for the changes, and remembers the changes. A failed addition concerns only its own network, so
-   * the others continue, and the error is thrown at the end. After a failure, the present entries are unknown.
+   * Runs the commands for the changes, and updates the cache. A failed addition concerns only its own network, so the
+   * other commands continue, and the error is thrown at the end. After a failure, the current entries are unknown.
    */
   async #carryOut(changes: readonly EntryChange[], batches: Batches, { isNewTable = false } = {}): Promise<void> {
     const { ipAdd, bridgeAdd, nft, bridgeRemove, ipRemove, refused } = batches;
@@ -144,7 +149,7 @@ export class Kernel {
     if (isNewTable) await this.#createTable(nft);
     else if (nft.length > 0) await this.#load(nft);
     const removed = [await this.#batch('bridge', bridgeRemove), await this.#batch('ip', ipRemove)];
-    // The entry may have been removed with its device, which is no failure. If it still exists, the next check finds
+    // The entry may have been removed with its device, which is not a failure. If it still exists, the next check finds
     // it.
     for (const error of removed)
       if (error) this.#log.debug({ err: error.message }, 'something to remove was gone already');
@@ -173,14 +178,14 @@ async function failureOf(command: Promise<string>): Promise<SwarmError | undefin
   return undefined;
 }
 
-/** Returns the device of an entry. Undefined for entries of the table, which need none. */
+/** Returns the device in an entry's key. Undefined for nftables entries, which need none. */
 function deviceOf(key: string): string | undefined {
   const [, device = ''] = key.split(' ', 2);
   return isOwnDevice(device) ? device : undefined;
 }
 /**
  * Returns the devices that accept entries. A VXLAN device that is not a port of its bridge refuses some of them, and
- * one broken network must not stop the batches of all.
+ * one broken network must not stop the batches of all networks.
  */
 function usable(devices: readonly Device[]): Set<string> {
   const isLoose = ({ name, master }: Device): boolean => {

@@ -1,6 +1,7 @@
 /**
- * Starts programs through a small shell that stays. Node.js copies its own process for each start, and its thread waits
- * for that: milliseconds, and more with every megabyte. A change of the networks starts several programs on each node.
+ * Starts programs through a small, long-lived shell. Node.js forks its own process for each start, which blocks its
+ * main thread for milliseconds, and longer with every megabyte of memory. A change of the networks starts several
+ * programs on each node.
  */
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { Socket } from 'node:net';
@@ -14,24 +15,27 @@ export interface Outcome {
 
 export interface Launch {
   argv: readonly string[];
-  /** The path of the program's input. */
+  /** The path of the file that becomes the program's stdin. */
   input: string;
-  /** For both outputs together. */
+  /** The limit for stdout and stderr together. */
   bytesMax: number;
 }
 
-/** Only the program is killed, not its process group: wireguard-go stays there after its start. */
+/** Only the program is killed, not its process group: the wireguard-go daemon stays in that group after its start. */
 const WAIT = `trap 'kill -KILL $!; exit' TERM; wait $!; code=$?; trap - TERM`;
-/** Follows each output, with the exit code. No text has a zero byte. */
+/** The shell appends this marker, with the exit code, to stdout and stderr. No text output contains a zero byte. */
 const PRINT_END = String.raw`printf '\0end %03d' $code`;
 const END = { start: '\0end ', length: '\0end 000'.length };
 
-/** The shell counts its lines, as in "sh: 12: exec: nft: not found". One fault must always have the same message. */
+/**
+ * The shell prefixes errors with a line number, as in "sh: 12: exec: nft: not found". The prefix is removed, so that
+ * the same fault always has the same message.
+ */
 const SHELLS_PREFIX = /^sh: (line )?\d+: (exec: )?/;
 
 const quoted = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
 
-/** One output of one program. */
+/** Collects stdout or stderr of one program. */
 class Output {
   readonly #chunks: Buffer[] = [];
   #tail = '';
@@ -42,7 +46,7 @@ class Output {
     this.#tail = (this.#tail + chunk.subarray(-END.length).toString('latin1')).slice(-END.length);
     this.bytes += chunk.length;
   }
-  /** Undefined until the output has ended. */
+  /** The exit code. Undefined until the end marker has arrived. */
   get code(): number | undefined {
     const isOver = this.#tail.length === END.length && this.#tail.startsWith(END.start);
     return isOver ? Number(this.#tail.slice(END.start.length)) : undefined;
@@ -60,13 +64,16 @@ interface Run {
   reject: (error: Error) => void;
 }
 
-/** Runs one program at a time. It ends with this process, since its input then ends, and never keeps that alive. */
+/**
+ * Runs one program at a time. The shell exits with this process, since its stdin then closes. An idle shell does not
+ * keep this process alive.
+ */
 export class Launcher {
   readonly #shell: ChildProcessWithoutNullStreams;
   #run: Run | undefined;
   #isOver = false;
 
-  /** Throws some failures to start the shell. Others fail the first run. */
+  /** Some failures to start the shell are thrown here. Others make the first run fail. */
   constructor(env: Record<string, string>) {
     const [program, ...args] = resetOomScore(['sh']);
     const shell = spawn(program, args, { env });
@@ -89,7 +96,7 @@ export class Launcher {
     return new Promise((resolve, reject) => {
       if (argv.some((word) => word.includes('\0'))) throw new Error('an argument has a zero byte');
       this.#run = { stdout: new Output(), stderr: new Output(), bytesMax, resolve, reject };
-      if (this.#shell.pid === undefined) return; // its error follows
+      if (this.#shell.pid === undefined) return; // the shell's `error` event follows
       this.#hold('ref');
       const program = `(exec ${argv.map(quoted).join(' ')}) <${quoted(input)}`;
       this.#shell.stdin.write(`${program} & ${WAIT}; ${PRINT_END}; ${PRINT_END} >&2\n`);
@@ -109,7 +116,7 @@ export class Launcher {
 
   #read(name: 'stdout' | 'stderr', chunk: Buffer): void {
     const run = this.#run;
-    if (!run) return this.end(); // from something that a program has left behind
+    if (!run) return this.end(); // output of a process that a program left behind
     const { stdout, stderr, bytesMax, resolve } = run;
     run[name].add(chunk);
     if (stdout.bytes + stderr.bytes > bytesMax) return this.end(new Error('its output is too large'));

@@ -3,14 +3,14 @@ import type { PortListener } from '../../proto/gen/swarm/v1/PortListener.js';
 import { output, type Commands } from './commands.js';
 import { isLocalResolver } from '../../host/network/dns-rules.js';
 
-/** `ports`: such as "tcp/8080". Throws COMMAND_FAILED. */
+/** `ports` have the form "tcp/8080". Throws COMMAND_FAILED. */
 export async function listenersOn(commands: Commands, ports: readonly string[]): Promise<PortListener[]> {
   return listenersIn(await output(commands, ['ss', '-H', '-l', '-n', '-t', '-u', '-p']), ports, process.pid);
 }
 
 /**
- * Reads lines such as `tcp LISTEN 0 4096 127.0.0.1:9302 0.0.0.0:* users:(("python3",pid=12,fd=3))`. Leaves out this
- * daemon (`self`) and the host's local resolver, because a published port takes nothing from them.
+ * Parses lines such as `tcp LISTEN 0 4096 127.0.0.1:9302 0.0.0.0:* users:(("python3",pid=12,fd=3))`. Omits this daemon
+ * and the host's local resolver, because they keep their traffic even if a service publishes their port.
  */
 export function listenersIn(text: string, ports: readonly string[], self: number): PortListener[] {
   const found = new Map<string, PortListener>();

@@ -1,18 +1,19 @@
 /**
- * Lets senders learn that the path to another node is narrower than their network.
+ * Makes path MTU discovery work when the path to another node has a smaller MTU than the overlay network.
  *
- * A VXLAN device answers a packet that is too big with an ICMP error. But it builds the error in the packet's own
- * buffer, which still belongs to the packet's connection. So the error is not translated back, and never reaches a
- * client of a virtual address or a published port. A veth pair drops that link. Therefore each network has one, and a
- * tc filter on the VXLAN device sends these errors through it into the bridge, where they arrive like any other. A rule
- * of nftables would name both devices, and so keep a saved ruleset from loading at boot.
+ * A VXLAN device responds to a packet that is too big with an ICMP error. But it builds the error in the packet's own
+ * buffer, which conntrack still associates with the packet's connection. So NAT is not reversed for the error, which
+ * never reaches a client of a virtual IP or a published port. Passing through a veth pair clears that association.
+ * Therefore each network has such a pair, and a tc filter on the VXLAN device sends these errors into its one end (the
+ * "inlet"), from where they reach the bridge like any other packet. An nftables rule would have to name both devices,
+ * and so keep a saved ruleset from loading at boot.
  *
- * The kernel also notes the smaller size in its route to the task, and then drops larger fragments for a virtual
- * address without an error. So the MTU of each bridge's route is locked, and the VXLAN packet is fragmented instead.
- * Linux does that only over IPv4. Over IPv6, the noted size at least helps the node's own programs.
+ * The kernel also caches the smaller size in its route to the task, and then drops larger fragments for a virtual IP
+ * without an error. So the MTU of each bridge's route is locked, and the VXLAN packet is fragmented instead. Linux does
+ * that only over IPv4. Over IPv6, the cached size at least helps the node's own programs.
  *
- * Owns: these filters, the veth pairs (plan-devices.ts removes them with their networks), and the MTU of the
- * routes by our bridges. Networks work without all this, except over narrow paths. So a failure is only reported.
+ * This file owns the filters, the veth pairs (plan-devices.ts removes them with their networks), and the MTU of our
+ * bridges' routes. Networks work without all this, except over paths with a small MTU. So a failure is only reported.
  */
 import type { Log } from '../../lib/log.js';
 import { buildErrorFilterLines, buildErrorPairLines, TOO_BIG } from '../../host/network/device-lines.js';
@@ -25,7 +26,7 @@ import { bridgeOf, errorInletOf, errorPortOf, vniOf, vxlanOf } from '../../host/
 import type { Route } from './plan-devices.js';
 import { type Device } from './readback.js';
 
-/** Versions before 0.18.0 had rules there in place of the filters. */
+/** Versions before 0.18.0 had rules in this nftables table instead of the filters. */
 const FORMER_TABLE = 'netdev swarm';
 const TC = ['tc', '-force', '-batch', '-'];
 
@@ -50,7 +51,7 @@ function routeLines({ subnet, device, source, mtu }: Route, devices: ReadonlyMap
   return [line`route change ${subnet} dev ${device} proto kernel scope link src ${source} mtu lock ${bridge.mtu}`];
 }
 
-/** `listing`: the output of `tc filter show`. A filter whose inlet was deleted names no device there. */
+/** `listing` is the output of `tc filter show`. A filter whose inlet was deleted names no device there. */
 function filterLines(vni: number, listing: string): string[] {
   if (listing.split(`to device ${errorInletOf(vni)})`).length - 1 === TOO_BIG.length) return [];
   return buildErrorFilterLines(vni);

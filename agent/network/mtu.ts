@@ -1,9 +1,9 @@
 /**
- * The sizes of packets. Pure.
+ * Computes the MTUs of overlay networks, of their VXLAN devices and of the WireGuard tunnel. Pure.
  *
  * The MTU of a network does not depend on the swarm's encryption setting: a running container cannot change its MTU,
- * and a bridge silently drops what is too large for a newer one. Instead, TCP's maximum segment size (MSS) is clamped
- * to what fits the tunnel. Other large packets enter the tunnel whole, and the encrypted packet is fragmented.
+ * and a bridge silently drops what is too large for a newer container. Instead, TCP's maximum segment size (MSS) is
+ * clamped to what fits the tunnel. Other large packets enter the tunnel whole, and the encrypted packet is fragmented.
  */
 import { NETWORK_LABEL } from '../../engine/labels.js';
 import { MTU_LEAST_OF_IPV6 } from '../../host/network/device-lines.js';
@@ -17,7 +17,9 @@ import { entry, type Part } from './program.js';
 import type { Device } from './readback.js';
 import { clampChain } from '../../host/network/table.js';
 
-/** Bytes that each adds to a packet, over IPv4 and over IPv6. Within the tunnel, VXLAN uses IPv6. */
+/**
+ * The bytes that VXLAN and WireGuard each add to a packet, over IPv4 and over IPv6. Within the tunnel, VXLAN uses IPv6.
+ */
 export const VXLAN_BYTES = { ipv4: 50, ipv6: 70 };
 export const WIREGUARD_BYTES = { ipv4: 60, ipv6: 80 };
 /** WireGuard pads packets to a multiple of this. */
@@ -38,7 +40,10 @@ export function underlayOf(devices: readonly Device[], local: string): Underlay 
 const within = ({ mtu, isIpv6 }: Underlay, added: typeof VXLAN_BYTES): number => mtu - added[isIpv6 ? 'ipv6' : 'ipv4'];
 const leastOfTunnel = (underlay: Underlay): number => Math.max(MTU_LEAST_OF_IPV6, within(underlay, WIREGUARD_BYTES));
 
-/** The largest packet in the tunnel that needs no fragments. Over IPv4, this leaves room for a home router's PPPoE. */
+/**
+ * Returns the largest packet in the tunnel that needs no fragmentation. Over IPv4, this leaves room for a home router's
+ * PPPoE.
+ */
 export const unfragmentedInTunnel = (underlayMtu: number): number =>
   Math.floor((underlayMtu - WIREGUARD_BYTES.ipv6) / PADDING) * PADDING;
 
@@ -54,14 +59,14 @@ export function mtuOf(network: NodeNetwork, underlay: Underlay): number {
 
 /**
  * Returns the MTU of the network's VXLAN devices. Containers keep the MTU that their network was created with. If the
- * host's is smaller by now, the bridge must not drop their large packets.
+ * host's MTU has become smaller since, the bridge must not drop their large packets.
  */
 export function carriedMtu(network: NodeNetwork, underlay: Underlay, existing: readonly EngineNetwork[]): number {
   const found = existing.find(({ labels }) => labels[NETWORK_LABEL] === network.id);
   return Math.max(mtuOf(network, underlay), Number(found?.options[NETWORK_OPTIONS.mtu] ?? 0));
 }
 
-/** Returns the MTU of the WireGuard device. It takes the largest packet of every network. */
+/** Returns the MTU of the WireGuard device. It fits the largest packet of every network. */
 export function tunnelMtu(
   wanted: readonly NodeNetwork[],
   underlay: Underlay,
@@ -71,7 +76,7 @@ export function tunnelMtu(
   return Math.max(leastOfTunnel(underlay), ...needed);
 }
 
-/** Returns the entries that clamp the MSS in the networks that use the tunnel. */
+/** Returns the nftables entries that clamp the MSS in the networks that use the tunnel. */
 export function clampPart(networks: Iterable<NodeNetwork>, underlay: Underlay): Part {
   const chain = clampChain(unfragmentedInTunnel(underlay.mtu) - VXLAN_BYTES.ipv6);
   const part: Part = new Map();

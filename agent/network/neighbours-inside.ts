@@ -1,9 +1,9 @@
 /**
- * Removes outdated hardware addresses from the caches of containers.
+ * Flushes outdated MAC addresses from the neighbour (ARP) caches of this node's containers.
  *
- * A task's hardware address is derived from its IP address. Engines from 28 on give a container that users run by hand
- * a random one, and announce it only on their own node. A container that has talked to the previous owner of the IP
- * address would send to that one for up to half a minute.
+ * A task's MAC address is derived from its IP address. Engines from 28 on give a standalone container (`docker run`) a
+ * random MAC address, and announce it only on their own node. A container that has talked to the previous owner of the
+ * IP address would send to the old MAC address for up to half a minute.
  */
 import type { NetworkEndpoint } from '../../proto/gen/swarm/v1/NetworkEndpoint.js';
 import { macOf } from '../../model/network/facts.js';
@@ -11,8 +11,8 @@ import { addressPart } from '../../lib/ip.js';
 import type { Commands } from './commands.js';
 
 /**
- * The folder with the network namespaces of the engine's containers. That of a container that has just ended may be
- * missing.
+ * /run/docker/netns has the network namespaces of the engine's containers. That of a container that has just exited may
+ * be missing, so errors are ignored.
  */
 const FORGET = `
 for namespace in /run/docker/netns/*; do
@@ -20,7 +20,7 @@ for namespace in /run/docker/netns/*; do
 done 2>/dev/null
 exit 0`;
 
-/** Returns the addresses whose hardware address cannot be derived. */
+/** Returns the IP addresses of the endpoints whose MAC address is not derived from their IP address. */
 export function unforeseen(endpoints: Iterable<NetworkEndpoint | undefined>): string[] {
   return [...endpoints].flatMap((endpoint) => {
     const [first = ''] = endpoint?.addresses ?? [];
@@ -29,7 +29,7 @@ export function unforeseen(endpoints: Iterable<NetworkEndpoint | undefined>): st
   });
 }
 
-/** Makes all containers of this node request the hardware addresses again. */
+/** Makes all containers of this node resolve the MAC addresses of these IP addresses again. */
 export async function forgetInside(commands: Commands, addresses: readonly string[]): Promise<void> {
   if (addresses.length > 0) await commands.run(['sh', '-c', FORGET, 'sh', ...addresses]);
 }

@@ -1,12 +1,13 @@
 /**
- * The networks of one node.
+ * The overlay networks of one node. This class takes the managers' records (networks, endpoints, services, published
+ * ports and peer nodes), and connects the components that apply them.
  *
- * Owns: the engine's networks with our label and their devices, the table `inet swarm`, our rules in the host's
- * firewall, the name servers on the gateways, the record on disk. Watches: records (`update`), the engine's network
- * events, the kernel's notices. Reports: what is in force (`applied`, `facts`), containers that users run by hand
- * (`onAttached`), containers that leave a network (`onLeft`). Never: removes a network or a device that is not in the
- * record before a manager has sent a full set since this process started, or touches rules, routes and devices of
- * others.
+ * Owns: the engine's networks with our label and their devices, the nftables table `inet swarm`, our rules in the
+ * host's firewall, the DNS listeners on the gateways, and the copy of the records on disk.
+ * Watches: the records (`update`), the engine's network events, and the kernel's notifications.
+ * Reports: what is applied, standalone containers (`docker run --network`), and containers that leave a network.
+ * Never: removes an unknown network or device before a manager has sent a full set of records since this process
+ * started, or touches the rules, routes and devices of other programs.
  */
 import { Backoff } from '../../lib/backoff.js';
 import type { Cancel, Clock, Millis } from '../../lib/clock.js';
@@ -64,23 +65,23 @@ export interface NetworksOptions extends PathHost {
   commands: Commands;
   /** Undefined for simulated hosts, which have no connections to reset. */
   sendSyn?: SendSyn | undefined;
-  /** The record is in `<stateDir>/networks`. */
+  /** The records are stored in `<stateDir>/networks`. */
   stateDir: string;
   databases?: Databases | undefined;
   /** Returns the IP address of this node's end of the overlay (VTEP). */
   selfAddr: () => string;
   /**
-   * Returns the TCP port that this node uses itself. No service gets it here: see the set `own_ports` in table.ts.
-   * Undefined: there is none.
+   * Returns the TCP port that this node uses itself, if any. On this node, no service gets that port: see the set
+   * `own_ports` in table.ts.
    */
   ownPort?: () => number | undefined;
-  /** No service gets their connections either. */
+  /** Further ports of the daemon. No service gets their connections either. */
   listeners?: readonly OwnListener[];
-  /** Called with all containers that users run by hand in attachable networks, whenever these have changed. */
+  /** Called with all standalone containers in attachable networks, whenever they have changed. */
   onAttached: (containers: AttachedContainer[]) => void;
   /**
-   * Called when a container has left a network, because it ends or because somebody has disconnected it. Undefined:
-   * there were no events for a while, and any container may have left.
+   * Called when a container has left a network, because it has exited or somebody has disconnected it. Called with
+   * undefined if events were missed, so that any container may have left.
    */
   onLeft: (containerId: string | undefined) => void;
   /** Called when `wireguardKey` or `problems` have changed, or when programs of the host were installed or removed. */
@@ -89,7 +90,9 @@ export interface NetworksOptions extends PathHost {
   onEncryption?: () => void;
   onHostSubnets?: () => void;
   onFaults?: () => void;
-  /** Called after a repair, or a loss of rules that needs none. Somebody may have changed more on this host. */
+  /**
+   * Called after a repair, or after a loss of rules that needs no repair. Somebody may have changed more on this host.
+   */
   onRepaired?: (() => void) | undefined;
   clock: Clock;
   random: Random;
@@ -97,7 +100,7 @@ export interface NetworksOptions extends PathHost {
   nameServer: Pick<NameServer, 'update' | 'listen' | 'close'>;
 }
 
-/** Time after an event until the engine's list includes it: the engine writes to its disk first. */
+/** How long after an event the engine's list of containers reflects it: the engine writes to its disk first. */
 const LISTED: Millis = 250;
 const RETRY: { first: Millis; most: Millis } = { first: 200, most: 10_000 };
 
@@ -123,7 +126,7 @@ export class Networks {
   readonly #notices: Notices;
   readonly #repairs: Repairs;
   readonly #stop = new AbortController();
-  /** Whether a manager has sent a full set since this process started. */
+  /** Whether a manager has sent a full set of records since this process started. */
   #hasFullSet = false;
   /** Loops that end when `#stop` is aborted. */
   #watching: Promise<void>[] = [];
@@ -228,18 +231,19 @@ export class Networks {
     });
   }
 
-  /** Reads the record on disk, and begins to put it in force. Throws STATE_DAMAGED. */
+  /** Reads the records from disk, and begins to apply them. Throws STATE_DAMAGED. */
   async open(): Promise<void> {
     const { commands, log, random } = this.#options;
-    // Continue after any failure: managers send all records again, and missing programs may be installed later.
-    // The node describes itself next. Without its key there, the other nodes would close its tunnel and cut off its
-    // tasks.
+    // Continues after any failure: managers send all records again, and missing programs may be installed later. The
+    // node sends its description next. Without its WireGuard key in the description, the other nodes would close its
+    // tunnel and cut off its tasks.
     const begun = await Promise.allSettled([
       warnWithoutConntrack(commands, log),
       this.#readStore(),
       this.#ability.look(),
     ]);
-    // Stored networks show the same as a trial, which would delay the session after a crash.
+    // Applying stored networks tests the host as well as a trial does, and a trial would delay the session after a
+    // crash.
     const trial = this.#records.networks.size === 0 ? this.#ability.tryNetworks() : undefined;
     await Promise.all([trial, this.hostSubnets.look()]);
     this.#watching = [
@@ -257,21 +261,22 @@ export class Networks {
     this.#records.putStages(this.#store.stages, this.#applier.dirty);
     this.#records.apply(this.#filter.admit(stored, 'full'), 'full', this.#applier.dirty);
     markInherited(this.#applier.dirty);
-    this.#store.write(this.#filter.refused); // deletes them from the disk
+    this.#store.write(this.#filter.refused); // deletes the invalid records from disk
     this.#applier.told();
     this.#reconciler.changed(this.#records.networks.keys());
-    // Lookups are waiting, and the first check needs the engine. It tries again, and reports, where a bridge is missing.
+    // Listens at once, because DNS lookups are waiting, and the first check needs the engine. Where a bridge is
+    // missing, that check retries, and reports the error.
     await this.#options.nameServer.listen(gatewaysOf(this.#records.networks.values()));
   }
 
-  /** Public key of this node's end of encrypted networks. "" if it cannot encrypt, or this is not known yet. */
+  /** The public WireGuard key of this node. "" if the node cannot encrypt, or that is not known yet. */
   get wireguardKey(): string {
     return this.#wireguard.publicKey;
   }
   get encryption(): EncryptionStatus {
     return this.#tunnels.status;
   }
-  /** Why no task in an overlay network, and why none in an encrypted one, can start here. "" if tasks can. */
+  /** Why tasks in overlay networks, and why tasks in encrypted networks, cannot start on this node. "" if they can. */
   get problems(): { networks: string; encryption: string } {
     return { networks: this.#ability.problem || this.#tunnels.problem, encryption: this.#wireguard.problem };
   }
@@ -291,8 +296,8 @@ export class Networks {
     const changed = [...new Set([...before.keys(), ...networks.keys()])].filter(
       (id) => before.get(id) !== networks.get(id),
     );
-    // A new session may begin with the full set again. A check costs processor time that the first writes after an
-    // election need.
+    // A new session may begin with a full set again. Only the first one triggers a check of all networks, which costs
+    // CPU time that the first writes after an election need.
     const isFirst = kind === 'full' && !this.#hasFullSet;
     if (kind === 'full') this.#hasFullSet = true;
     this.#reconciler.changed(isFirst ? networks.keys() : changed);
@@ -300,14 +305,14 @@ export class Networks {
   }
 
   /**
-   * Resolves when all endpoints that `update` has received so far are in force: clients reach the serving ones, and no
-   * others. Also resolves if this has failed and will be retried. New networks here, which contain no task yet, may
-   * follow later.
+   * Resolves when all endpoints that `update` has received so far are applied: clients reach the serving endpoints, and
+   * no others. Also resolves if that has failed and will be retried. Networks that are new on this node, and so have no
+   * task here yet, may follow later.
    */
   applied(): Promise<Outcome> {
     return this.#enforcement.request();
   }
-  /** The same for everything, including the networks themselves. */
+  /** Like `waitUntilApplied`, but also waits for the networks themselves. */
   async settled(): Promise<Outcome> {
     await this.#reconciler.settled();
     const { err } = await this.applied();
@@ -351,8 +356,8 @@ export class Networks {
   }
 
   /**
-   * Disconnects a container that runs although its task has ended from the task's networks. Its addresses may belong to
-   * others by now.
+   * Disconnects a container from its task's networks, if the container still runs although the task is terminal. Its
+   * addresses may belong to other tasks by now.
    */
   async putOut(task: Task, containerId: string): Promise<void> {
     const { engine } = this.#options;
@@ -378,7 +383,7 @@ export class Networks {
     const diverted = (await this.#applier.diversions()).map(({ text, advice }) => facts.diverted(text, advice));
     return normalizeNetworkFacts([...inForce, ...altered, ...diverted, ...unreached, ...this.#filter.facts]);
   }
-  /** Whether a service receives this node's connections to the port. `address`: "" for all addresses. */
+  /** Whether a service receives this node's connections to the port. An `address` of "" stands for all addresses. */
   isPublished({ protocol, port, address }: { protocol: string; port: number; address: string }): boolean {
     return [...this.#records.ports.values()].some(
       (published) =>
@@ -395,7 +400,7 @@ export class Networks {
   check(): Promise<Outcome> {
     return this.#reconciler.check();
   }
-  /** Containers that users run by hand, as of the last check. */
+  /** The standalone containers, as of the last scan. */
   get attached(): readonly AttachedContainer[] {
     return this.#attached.containers;
   }
@@ -416,8 +421,8 @@ export class Networks {
     await this.#store.close();
   }
   /**
-   * Removes everything when the node leaves its cluster. Call it after `close`, when the containers are removed. `err`:
-   * all failures; `left`: networks and devices that remain.
+   * Removes everything when the node leaves its cluster. Call it after `close`, when the containers are removed. In the
+   * result, `err` has all failures, and `left` the networks and devices that remain.
    */
   async removeAll(): Promise<{ err: string; left: string }> {
     await this.#reconciler.settled();
@@ -438,7 +443,7 @@ export class Networks {
 
   /**
    * Other nodes learn about a container only when this node accepts its connections. Its address may have belonged to a
-   * container that has just ended.
+   * container that has just exited.
    */
   async #onAttached(containers: AttachedContainer[]): Promise<void> {
     this.#applier.ownContainers = new Set(containers.flatMap(({ addresses }) => addresses));
@@ -473,7 +478,7 @@ export class Networks {
     if (containerId !== '' && open && open.range !== '') void this.#attached.moves(open, containerId, kind);
     const mayBeByHand = [...this.#records.networks.values()].some(({ id, range }) => {
       // The next regular check finds containers in networks that are not attachable. An extra check for each task there
-      // is not worth it.
+      // is not worth the cost.
       const isMeant = (each: EngineNetwork): boolean => networkId === '' || (each.id === networkId && range !== '');
       return engineNetworks.some((each) => isFor(each, id) && isMeant(each));
     });

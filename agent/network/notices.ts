@@ -1,6 +1,6 @@
 /**
- * Listens for the kernel's notices of changes in this host's networks. Listening needs no processor time while nothing
- * changes, but reading the state starts a dozen programs.
+ * Follows the kernel's notifications about changes in this host's networks, with `nft monitor` and `ip monitor`. That
+ * needs no CPU time while nothing changes, whereas reading the state starts a dozen programs.
  */
 import { Backoff } from '../../lib/backoff.js';
 import { pause, type Clock, type Millis } from '../../lib/clock.js';
@@ -12,13 +12,16 @@ import { mayHaveOurRules } from './firewall.js';
 import { isOwnDevice } from '../../host/network/names-of-devices.js';
 import { isOwnChain, TABLE } from '../../host/network/table.js';
 
-/** `loss`: rules of ours may be gone, as after a firewall's reload. Published ports are dead until they are back. */
+/**
+ * `loss` means that rules of ours may be gone, as after a reload of the firewall. Published ports do not work until the
+ * rules are back.
+ */
 type Meaning = 'loss' | 'change' | 'nothing';
 
 interface Monitor {
   argv: readonly string[];
   meaningOf: (line: string) => Meaning;
-  /** For the log, when it does not run. */
+  /** The warning that is logged when the program does not run. */
   complaint: string;
 }
 
@@ -35,7 +38,10 @@ const MONITORS: readonly Monitor[] = [
     complaint: 'cannot watch the devices: checking them more often',
   },
 ];
-/** nft keeps about 300 bytes for each element that is added to any set while it runs, so it is replaced regularly. */
+/**
+ * nft keeps about 300 bytes for each element that is added to any set while it runs, so the monitors are restarted
+ * regularly.
+ */
 const LIFETIME: Millis = 600_000;
 const RESTART: { first: Millis; most: Millis } = { first: 1_000, most: 60_000 };
 
@@ -54,7 +60,7 @@ export class Notices {
   readonly #options: NoticesOptions;
   readonly #running = new Set<Monitor>();
   #hasChanged = true;
-  /** The kernel says nothing about the rules of iptables-legacy. */
+  /** The kernel sends no notifications about the rules of iptables-legacy. */
   #mayBeLegacy = true;
 
   constructor(options: NoticesOptions) {
@@ -112,9 +118,9 @@ export class Notices {
 }
 
 /**
- * Reads a line such as "delete rule inet swarm pre handle 70". The kernel also reports each rule of a deleted chain or
- * table. Chains for a number of backends come and go with our own changes, and the engine deletes rules with each
- * container. Neither is worth a check at once.
+ * Checks a line such as "delete rule inet swarm pre handle 70". The kernel also reports each rule of a deleted chain or
+ * table. The chains that choose a backend come and go with our own changes, and the engine deletes rules with each
+ * container. Neither is worth an immediate check.
  */
 function mayBeLoss(line: string): boolean {
   const [, table, chain] = /^delete rule (\S+ \S+) (\S+)/.exec(line) ?? [];
@@ -122,7 +128,10 @@ function mayBeLoss(line: string): boolean {
   return table === TABLE ? !isOwnChain(chain) : mayHaveOurRules(chain);
 }
 
-/** Reads a line such as "[NEIGH]10.0.0.3 dev eth0 lladdr 02:00:00:00:00:01 STALE". These change all the time. */
+/**
+ * Checks a line such as "[NEIGH]10.0.0.3 dev eth0 lladdr 02:00:00:00:00:01 STALE". Dynamic neighbours, and those of
+ * other programs' devices, change all the time.
+ */
 function isOthersNeighbour(line: string): boolean {
   const [, device] = /^\[NEIGH\].*\bdev (\S+)/.exec(line) ?? [];
   return device !== undefined && (!isOwnDevice(device) || /\b(REACHABLE|STALE|DELAY|PROBE)\b/.test(line));

@@ -1,4 +1,7 @@
-/** The ports that swarmd keeps on its node, whatever services publish. */
+/**
+ * Computes the nftables entries for the ports that swarmd keeps for itself on its node, even if a service publishes
+ * them.
+ */
 import { listensOnWorkers } from '../../model/node/listeners.js';
 import type { OwnListener } from '../../proto/gen/swarm/v1/OwnListener.js';
 import { entry, type Part } from './program.js';

@@ -1,9 +1,9 @@
 /**
  * Plans which of the engine's networks and which devices of the kernel must be created, repaired and removed. Pure.
  *
- * Each network is one of the engine's bridge networks, with the same gateway on every node, and a VXLAN device that is
- * one more port of its bridge. Neither the device nor its port learns addresses from packets. While the swarm
- * encrypts all networks, a second VXLAN device leads into the tunnel.
+ * Each overlay network is one of the engine's bridge networks, with the same gateway on every node, and a VXLAN device
+ * that is one more port of its bridge. Neither the device nor its port learns addresses from packets. While the swarm
+ * encrypts all networks, a second VXLAN device leads into the WireGuard tunnel.
  */
 import { hasBothTransports, isEncrypted, usesTunnel } from '../../model/network/encryption.js';
 import { NETWORK_OPTIONS } from '../../model/network/options.js';
@@ -42,7 +42,7 @@ export interface Route {
   /** Such as "10.1.0.0/16". */
   subnet: string;
   device: string;
-  /** The address from which the host sends by this route, and the route's own MTU, if it has these. */
+  /** The route's preferred source address and its own MTU, if it has them. */
   source?: string | undefined;
   mtu?: number | undefined;
 }
@@ -51,22 +51,24 @@ export interface Seen {
   networks: readonly EngineNetwork[];
   devices: readonly Device[];
   routes: readonly Route[];
-  /** Values of `wantedSysctls`, as far as these exist. */
+  /** The values of those sysctls in `listSysctlNames` that exist. */
   sysctls: ReadonlyMap<string, string>;
 }
 
 /** The steps for one network, in this order. */
 export interface Making {
   /**
-   * Networks of `remove` whose containers must be disconnected first, because nothing reaches them any more. Their
+   * The networks in `remove` whose containers must be disconnected first, because nothing reaches them any more. Their
    * tasks fail, and are replaced.
    */
   evict: string[];
-  /** Ids of the engine's networks that represent this one, but have wrong settings. */
+  /** Ids of the engine's networks that represent this overlay network, but have wrong settings. */
   remove: string[];
-  /** Lines for `ip -batch` that remove obstacles. */
+  /** Lines for `ip -batch` that delete devices which are in the way. */
   clear: string[];
+  /** The engine's network to create, if any. */
   network: EngineNetworkConfig | undefined;
+  /** Lines for `ip -batch` that configure the bridge and the VXLAN devices. */
   ip: string[];
   sysctls: string[];
 }
@@ -78,9 +80,9 @@ export interface DevicePlan {
   removeNetworks: string[];
   /** Devices that belong to no network. */
   deleteLinks: string[];
-  /** By the network's id. */
+  /** The networks to create or repair, by network id. */
   make: Map<string, Making>;
-  /** Why a network cannot exist here, by its id. */
+  /** Why a network cannot exist on this node, by network id. */
   problems: Map<string, string>;
 }
 
@@ -111,9 +113,9 @@ const NO_ADDRESS = 'this node has no address for overlay networks that other nod
 
 export interface Here {
   nodeId: string;
-  /** Address of this node's end of the overlay. */
+  /** This node's VTEP address: the source of its VXLAN packets. */
   local: string;
-  /** See EngineInfo. */
+  /** The engine's firewall backend, such as "iptables" or "nftables". */
   firewall: string;
   /** This node's address within the tunnel of encrypted networks, or why it has none. */
   tunnel: { address: string } | { problem: string };
@@ -139,7 +141,7 @@ export function planDevices(wanted: readonly NodeNetwork[], seen: Seen, here: He
     const vni = vniOf(name);
     return vni === undefined || (vnis.has(vni) && !surplus.has(name)) || ofEngine.has(name) ? [] : [name];
   });
-  // Last, because this also deletes the VXLAN devices that send through it.
+  // The WireGuard device is deleted last, because that also deletes the VXLAN devices that send through it.
   const hasTunnel = seen.devices.some(({ name }) => name === WIREGUARD);
   if (hasTunnel && !wanted.some(usesTunnel)) plan.deleteLinks.push(WIREGUARD);
   return plan;
@@ -154,7 +156,8 @@ function problemOf(network: NodeNetwork, seen: Seen, { tunnel }: Here): string |
   if (namesake && namesake.labels[NETWORK_LABEL] === undefined) {
     return `the engine already has a network of that name, with driver ${namesake.driver}${originOf(namesake)}`;
   }
-  // Refusing a network that exists would stop its next task, and give the host nothing back.
+  // An existing network is not checked for overlaps: rejecting it would block its next task, and would not give the
+  // subnet back to the host.
   return networks.some(({ labels }) => labels[NETWORK_LABEL] === network.id) ? undefined : overlapOf(network, seen);
 }
 
@@ -203,7 +206,7 @@ function makeOne(
   // Without the bridge, nothing reaches the network's containers.
   const evict = byName.has(bridge) ? [] : standing.map((each) => each.id);
   const remove = standing.flatMap((each) => (each === found ? [] : [each.id]));
-  // A bridge of ours that the engine does not know prevents it from creating the new one.
+  // A bridge of ours that the engine does not know would prevent the engine from creating the new bridge.
   const isUnknown = !networks.some(({ options }) => options[BRIDGE_OPTION] === bridge);
   const clear = byName.has(bridge) && isUnknown ? [line`link delete dev ${bridge}`] : [];
   const sysctls = settingsOf(
@@ -216,7 +219,10 @@ function makeOne(
   }
 }
 
-/** A VXLAN device: the source address of its packets, and the only device that sends them ("" allows every device). */
+/**
+ * A desired VXLAN device. `local` is the source address of its packets, and `link` the only device that sends them (""
+ * allows every device).
+ */
 interface End {
   name: string;
   local: string;
@@ -225,7 +231,7 @@ interface End {
 }
 function endsHere(network: NodeNetwork, here: Here, wireguard: Device | undefined, mtu: number): End[] {
   const plain = { name: vxlanOf(network.vni), local: here.local, link: '', mtu };
-  // An existing tunnel keeps working without the tool, and its pairs have no other way.
+  // An existing tunnel keeps working without the program `wg`, and its peers have no other way to reach this node.
   const local = 'address' in here.tunnel ? here.tunnel.address : wireguard?.addresses.map(addressPart)[0];
   if (local === undefined || !usesTunnel(network)) return [plain];
   // The kernel refuses a larger MTU than the sending device supports.
@@ -234,9 +240,9 @@ function endsHere(network: NodeNetwork, here: Here, wireguard: Device | undefine
 }
 
 /**
- * An engine that keeps its rules in nftables drops packets from outside, except to ports that it published itself.
- * Other tables cannot accept what it drops. So it must leave the ingress network unprotected, and our table protects it
- * (`arriving`). If the engine uses iptables, our rules run before its own.
+ * An engine that keeps its rules in nftables drops packets from outside, except to ports that it has published itself.
+ * Other tables cannot accept what it drops. So the engine must leave the ingress network unprotected, and the chain
+ * `arriving` of our table protects that network. If the engine uses iptables, our rules run before the engine's.
  */
 const GATEWAY_MODE = 'com.docker.network.bridge.gateway_mode_ipv4';
 const GATEWAY_MODE6 = 'com.docker.network.bridge.gateway_mode_ipv6';
@@ -244,8 +250,8 @@ const GATEWAY_MODE6 = 'com.docker.network.bridge.gateway_mode_ipv6';
 const isIpv6 = (subnet: string): boolean => subnet.includes(':');
 
 /**
- * Builds the engine's configuration of a network. Containers that users run by hand get addresses only from the range,
- * and none at all without one.
+ * Builds the engine's configuration of a network. Standalone containers (`docker run`) get addresses only from this
+ * node's range, and none at all if the node has no range.
  */
 function engineNetwork(network: NodeNetwork, { nodeId, firewall }: Here, mtu: number): EngineNetworkConfig {
   return {
@@ -269,8 +275,8 @@ function engineNetwork(network: NodeNetwork, { nodeId, firewall }: Here, mtu: nu
 const AFTER_TASKS = 2n ** 32n;
 
 /**
- * Returns the node's range in an IPv6 subnet, or "" if it has none. The end of its addresses repeats the range in IPv4,
- * so no other node has the same.
+ * Returns the node's range in an IPv6 subnet, or "" if it has none. The low bits repeat the node's IPv4 range, so no
+ * other node has the same range.
  */
 function ipv6Range({ subnet, ip_range: limit }: IpamConfig, ipv4Range: string): string {
   const [whole, part] = [subnetOf(subnet), subnetOf(ipv4Range)];
@@ -286,7 +292,7 @@ const unprotected = ({ ipam }: NodeNetwork): Record<string, string> => ({
 
 /**
  * Whether an existing network can stay. Its labels, MTU and range in IPv6 may differ: labels are only for people, and
- * the others are not worth a new network.
+ * the other two are not worth recreating the network.
  */
 function fits(found: EngineNetwork, wanted: EngineNetworkConfig): boolean {
   const shape = ({ name, internal, subnets, options }: EngineNetworkConfig): string =>
@@ -326,7 +332,7 @@ function vxlanLines(
   devices: ReadonlyMap<string, Device>,
   isNewBridge: boolean,
 ): string[] {
-  // Over IPv6, the kernel accepts two devices with one VNI only if the link-local one is created second.
+  // Over IPv6, the kernel accepts two devices with one VNI only if the link-local device is created second.
   const firstWrong = ends.findIndex((end) => !isRight(network, end, devices.get(end.name)));
   const wrong = firstWrong < 0 ? [] : ends.slice(firstWrong);
   return [
@@ -378,7 +384,7 @@ export interface RouteAnswer {
 export const mtuOfRoute = ({ metrics = [] }: RouteAnswer): number | undefined =>
   metrics.find((metric) => 'mtu' in metric)?.mtu;
 
-/** Reads the output of `ip -json route show`, without default routes. */
+/** Parses the output of `ip -json route show`, without default routes. */
 export function readRoutes(json: string): Route[] {
   return answerOf('ip route', json, [], (answer: RouteAnswer[]) =>
     answer
@@ -387,7 +393,7 @@ export function readRoutes(json: string): Route[] {
   );
 }
 
-/** Reads the output of `sysctl -e NAME …`: a line "name = value" for each setting that exists. */
+/** Parses the output of `sysctl -e NAME …`: a line "name = value" for each setting that exists. */
 export function readSysctls(text: string): Map<string, string> {
   return new Map(
     text.split('\n').flatMap((line): [string, string][] => {

@@ -2,15 +2,15 @@ import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 
 /**
- * Tells from a program's file whether it would run. Starting one from a large process takes a thousand times as long as
- * a look at its file.
+ * Predicts from a program's file whether the program would run: it would if the file is unchanged since its last
+ * successful run. Starting a program from a large process takes a thousand times as long as a stat of its file.
  */
 export class ProgramFiles {
   readonly #folders: readonly string[];
-  /** By program: its files, as they were when its last run succeeded. */
+  /** The fingerprint of each program's files at its last successful run. */
   readonly #proven = new Map<string, string>();
 
-  /** `folders`: where programs are searched. */
+  /** `folders` are searched for programs, like PATH. */
   constructor(folders: readonly string[]) {
     this.#folders = folders;
   }
@@ -22,7 +22,7 @@ export class ProgramFiles {
     return () => void this.#proven.set(program, files);
   }
 
-  /** Undefined if the program has changed or failed since it last succeeded. */
+  /** Returns undefined if the program has changed or failed since it last succeeded. */
   wouldRun(program: string): boolean | undefined {
     const files = this.#filesOf(program);
     if (files === '') return false;

@@ -1,8 +1,10 @@
 /**
- * Computes the kernel entries that the records need: each element of an nftables set or map, each forwarding entry,
- * each neighbour, each address of a bridge. Pure. Each unit (a record) has entries of its own, so the cost depends on
- * the size of the change. batches.ts writes and removes entries, and readback.ts reads them. The first word of a key is
- * the kind of the entry.
+ * Computes the kernel entries that the managers' network records need: elements of nftables sets and maps (described in
+ * host/network/table.ts), forwarding entries, neighbours, and addresses of bridges. Pure.
+ *
+ * Each record has its own entries, so the cost of a change depends only on its size. The first word of an entry's key
+ * is its kind. batches.ts writes and removes entries, and readback.ts reads them. The "mesh" is the ingress network
+ * with its extensions.
  */
 import type { NetworkEndpoint } from '../../proto/gen/swarm/v1/NetworkEndpoint.js';
 import type { NetworkPeer } from '../../proto/gen/swarm/v1/NetworkPeer.js';
@@ -16,13 +18,17 @@ import { bridgeOf, tunneledOf, vxlanOf } from '../../host/network/names-of-devic
 import { kindOf, type Records, type Unit } from './records.js';
 import { chainFor, type SetName } from '../../host/network/table.js';
 
-/** Entries by key. */
+/** The values of kernel entries, by key. */
 export type Part = Map<string, string>;
 
+/** Builds the key of each kind of entry. */
 export const entry = {
   /** An address of a bridge, such as "10.0.1.2/32". */
   address: (device: string, address: string) => `address ${device} ${address}`,
-  /** A forwarding entry of a VXLAN device: the VTEP that has a hardware address behind it. */
+  /**
+   * A forwarding entry of a VXLAN device. Its value is the VTEP (the peer's tunnel address) behind which the MAC
+   * address is.
+   */
   forward: (device: string, mac: string) => `forward ${device} ${mac}`,
   /** The matching entry of the bridge, which leads to the VXLAN device. */
   port: (device: string, mac: string) => `port ${device} ${mac}`,
@@ -40,7 +46,7 @@ export function partOf(unit: Unit, records: Records, self: string): Part {
       given(records.networks.get(key), (network) => network_(part, network));
       break;
     case 'pair':
-      break; // it changes the entries of its peer
+      break; // only affects the entries of its peer record
     case 'peer':
       given(records.peers.get(key), (peer) => peer_(part, peer, records));
       break;
@@ -131,7 +137,10 @@ function endpoint_(part: Part, endpoint: NetworkEndpoint, records: Records, self
   if (peer) remote(part, wayTo(peer, network, records), { addresses, mac });
 }
 
-/** The VXLAN device for a peer's packets, and the address of the other end. Undefined: there is no way to the peer. */
+/**
+ * The VXLAN device for a peer's packets, and the peer's VTEP address. `vtep` is undefined if the peer cannot be
+ * reached.
+ */
 interface Way {
   device: string;
   at: string | undefined;
@@ -186,7 +195,7 @@ function port_(part: Part, port: PublishedPort, records: Records): void {
   part.set(entry.element(targets, ...where), String(target_port));
   for (const [i, backend] of backends.entries()) part.set(entry.element(list, ...where, i), backend);
   const backends6 = records.portBackends(service_id, 6);
-  // One chain chooses for both families, so both must have the same number of backends.
+  // One chain chooses for both IP families, so both must have the same number of backends.
   if (at !== '' || backends6.length !== backends.length) return;
   part.set(entry.element('led6', ...where), '');
   for (const [i, backend] of backends6.entries()) part.set(entry.element('port_backends6', ...where, i), backend);

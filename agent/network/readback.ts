@@ -1,4 +1,7 @@
-/** Reads devices, and entries with the keys of program.ts, from the JSON output of ip, bridge and nft. Pure. */
+/**
+ * Parses the JSON output of ip, bridge and nft into the host's devices and the kernel's current entries. The entries
+ * have the same keys as the desired entries in kernel-entries.ts. Pure.
+ */
 import { messageOf, swarmError } from '../../lib/errors.js';
 import { canonicalAddress } from '../../lib/ip.js';
 import { isVxlan, vniOf, WIREGUARD } from '../../host/network/names-of-devices.js';
@@ -11,15 +14,15 @@ export interface Device {
   mac: string;
   mtu: number;
   isUp: boolean;
-  /** The bridge to which it belongs as a port; "" for none. */
+  /** The bridge of which this device is a port; "" for none. */
   master: string;
-  /** Global addresses, such as "10.0.1.1/24". For the tunnel of encrypted networks, also link-local ones. */
+  /** Global addresses, such as "10.0.1.1/24". For the WireGuard device, also link-local addresses. */
   addresses: string[];
-  /** `link`: the only device that sends its packets; "" allows every device. */
+  /** Set for a VXLAN device. `link` is the only device that sends its packets; "" allows every device. */
   vxlan: { vni: number; port: number; local: string; link: string; learning: boolean; proxy: boolean } | undefined;
-  /** For a bridge: whether the packets that cross it pass the rules for IP. */
+  /** For a bridge: whether bridged packets pass the firewall's IP rules (nf_call_iptables). */
   callsIptables: boolean;
-  /** For a port of a bridge. */
+  /** `hairpin` and `learning` are the settings of a bridge port. */
   hairpin: boolean;
   learning: boolean;
 }
@@ -47,7 +50,7 @@ interface LinkAnswer {
   addr_info?: { family: string; local: string; prefixlen: number; scope: string }[];
 }
 
-/** Reads all devices of the host from the output of `ip -json -details address show`. */
+/** Parses all devices of the host from the output of `ip -json -details address show`. */
 export function readDevices(json: string): Device[] {
   // Some versions of the tool print {} for devices that they leave out.
   return answerOf('ip address', json, [], (links: LinkAnswer[]) =>
@@ -84,7 +87,8 @@ function deviceOf(link: LinkAnswer): Device {
 const isBridge = (device: string): boolean => device.startsWith('sw-') && vniOf(device) !== undefined;
 
 /**
- * Returns the addresses of our bridges with a full-length prefix: virtual ones, and this node's in the ingress network.
+ * Returns the addresses of our bridges with a full-length prefix: the virtual IPs, and this node's address in the
+ * ingress network.
  */
 export function addressEntries(devices: readonly Device[]): Part {
   const own = devices.filter(({ name }) => isBridge(name));
@@ -104,7 +108,7 @@ interface ForwardAnswer {
   state?: string;
 }
 
-/** Reads the output of `bridge -json fdb show`. */
+/** Parses the output of `bridge -json fdb show`. */
 export function forwardEntries(json: string): Part {
   return answerOf('bridge fdb', json, [], (answer: ForwardAnswer[]) => {
     const part: Part = new Map();
@@ -123,7 +127,7 @@ interface NeighbourAnswer {
   lladdr?: string;
 }
 
-/** Reads the output of `ip -json neigh show nud permanent`. */
+/** Parses the output of `ip -json neigh show nud permanent`. */
 export function neighbourEntries(json: string): Part {
   return answerOf('ip neigh', json, [], (answer: NeighbourAnswer[]) => {
     const part: Part = new Map();
@@ -160,7 +164,7 @@ interface SetAnswer {
   elem?: Element[];
 }
 
-/** Reads the output of `nft -j -s -n list table inet swarm`. */
+/** Parses the output of `nft -j -s -n list table inet swarm`. */
 export function readTable(json: string): TableRead {
   return answerOf('nft list table', json, { nftables: [] }, tableOf);
 }
@@ -191,7 +195,7 @@ function addElement(entries: Part, set: SetName, element: Element): void {
   entries.set(entry.element(set, endsDrawn(set) ? text.replace(/[^ ]+$/, drawnNumber) : text), value);
 }
 
-/** For keys with a protocol: the index of that part. */
+/** For the sets whose keys contain a protocol, the index of the protocol in the key. */
 const PROTOCOL_PART: Partial<Record<SetName, number>> = {
   ports: 0,
   port_targets: 0,
@@ -210,7 +214,10 @@ const PROTOCOL_PART: Partial<Record<SetName, number>> = {
 /** On a system without a list of protocols, nft prints their numbers. */
 const PROTOCOLS: Record<string, string> = { '6': 'tcp', '17': 'udp', '132': 'sctp' };
 
-/** Reads a number that nft prints as the priority of a packet: "none" for 0, otherwise two hexadecimal halves. */
+/**
+ * Our maps store a backend's index as a packet priority, which nft prints as "none" for 0, and otherwise as two
+ * hexadecimal halves.
+ */
 function drawnNumber(text: string): string {
   if (text === 'none') return '0';
   const [high = '', low] = text.split(':');
@@ -231,9 +238,9 @@ const valueText = (value: Value | Verdict): string =>
   typeof value === 'object' && 'goto' in value ? `goto ${value.goto.target}` : keyText(value);
 
 /**
- * Parses a tool's JSON output, and converts it with `read`. An empty output counts as `nothing`, as from older
- * versions. Throws COMMAND_FAILED if it is not valid JSON, which some versions print for rare kinds of devices, or if
- * `read` fails: no tool's output may end swarmd.
+ * Parses a tool's JSON output, and converts it with `convert`. An empty output, as older versions print it, counts as
+ * `emptyValue`. Throws COMMAND_FAILED if the output is not valid JSON, which happens with some versions for rare kinds
+ * of devices, or if `convert` fails: no tool's output may crash swarmd.
  */
 export function answerOf<T, R>(command: string, json: string, nothing: T, read: (answer: T) => R): R {
   const failed = (what: string, cause: unknown): Error =>

@@ -1,6 +1,6 @@
 /**
- * Filters the records from managers and from the disk. A record that this node cannot use is skipped, without an effect
- * on others. `facts` reports these records.
+ * Validates the network records from managers and from disk. An invalid record is skipped without affecting the others,
+ * and is reported by `facts`.
  */
 import type { Log } from '../../lib/log.js';
 import type { NetworkChanges } from '../../proto/gen/swarm/v1/NetworkChanges.js';
@@ -16,14 +16,14 @@ import type { Unit } from './records.js';
 
 export class RecordFilter {
   readonly #log: Log;
-  /** Why records are not used. */
+  /** Why each skipped record is invalid. */
   readonly #faults = new Map<Unit, string>();
 
   constructor(log: Log) {
     this.#log = log;
   }
 
-  /** Returns the usable changes. If a record has become unusable, it is removed. */
+  /** Returns the valid changes. An invalid update becomes a removal of the record. */
   admit(changes: NetworkChanges, kind: 'full' | 'increment'): NetworkChanges {
     const before = new Map(this.#faults);
     if (kind === 'full') this.#faults.clear();
@@ -50,7 +50,6 @@ export class RecordFilter {
     };
   }
 
-  /** Records that are not used. */
   get refused(): Iterable<Unit> {
     return this.#faults.keys();
   }

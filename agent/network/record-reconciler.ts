@@ -1,6 +1,6 @@
 /**
- * Puts the records in force: how the kernel forwards packets, and what the name server answers. One run at a time
- * (apply.ts). The next run applies all changes that arrive meanwhile.
+ * The loop that applies the managers' network records to the kernel and the DNS server. It runs the applier
+ * (applier.ts), one run at a time. All requests that arrive during a run are merged into the next run.
  */
 import type { Clock, Millis } from '../../lib/clock.js';
 import type { Applier, Due } from './apply.js';
@@ -8,14 +8,16 @@ import type { Applier, Due } from './apply.js';
 export interface Outcome {
   /** What failed, as a message; "" for nothing. */
   err: string;
-  /** Nothing will be tried again. */
+  /** Set if the reconciler has stopped, so that nothing will be retried. */
   isStopped?: true;
 }
 
 export interface Conditions {
-  /** Whether a manager has sent a full set since this process started. Then unknown networks may be removed. */
+  /**
+   * Whether a manager has sent a full set of records since this process started. Then unknown networks may be removed.
+   */
   mayRemove: () => boolean;
-  /** Whether there is no information about networks yet. Then existing ones must stay as they are. */
+  /** Whether there is no information about networks yet. Then existing networks must stay as they are. */
   isIdle: () => boolean;
   /** Aborted when no further changes may be made. */
   signal: AbortSignal;
@@ -24,7 +26,7 @@ export interface Conditions {
 export interface RecordReconcilerOptions extends Conditions {
   applier: Pick<Applier, 'run' | 'problems'>;
   clock: Clock;
-  /** Called with the duration of each run that has checked everything. */
+  /** Called with the duration of each run that has compared all of the kernel's state. */
   onChecked: (duration: Millis) => void;
   /** Called after each run with all remaining problems; "" for none. */
   onOutcome: (err: string) => void;
@@ -39,7 +41,7 @@ export const STOPPED: Outcome = { err: 'stopped maintaining the networks of this
 
 export class RecordReconciler {
   readonly #options: RecordReconcilerOptions;
-  /** The next run. Undefined: nothing is due. */
+  /** Undefined if no run is requested. */
   #next: Next | undefined;
   #running: Promise<void> | undefined;
 
@@ -48,7 +50,8 @@ export class RecordReconciler {
   }
 
   /**
-   * Requests a run. Resolves when everything that is due at this call is in force, or has failed and will be retried.
+   * Requests a run. Resolves when everything that is pending at this call is applied, or has failed and will be
+   * retried.
    */
   request({ devices, everything = false }: Partial<Due> = {}): Promise<Outcome> {
     if (this.#options.signal.aborted) return Promise.resolve(STOPPED);
@@ -59,7 +62,7 @@ export class RecordReconciler {
     return outcome;
   }
 
-  /** Call it after `signal` is aborted. Resolves when no run is under way. */
+  /** Call it after `signal` is aborted. Resolves when no run is in progress. */
   async stop(): Promise<void> {
     await this.#running;
     for (const resolve of this.#next?.waiters ?? []) resolve(STOPPED);
@@ -68,7 +71,7 @@ export class RecordReconciler {
 
   async #run(): Promise<void> {
     const { applier, clock, isIdle, mayRemove, onChecked, onOutcome, signal } = this.#options;
-    await Promise.resolve(); // gathers all requests of this turn
+    await Promise.resolve(); // batches the requests of this event loop turn
     while (this.#next && !signal.aborted) {
       const { due, waiters } = this.#next;
       this.#next = undefined;

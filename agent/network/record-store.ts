@@ -1,8 +1,10 @@
 /**
- * The records on disk, in <state dir>/networks, one entry for each. With them, a restarted swarmd keeps all networks
- * and names while no manager answers. Changes are collected while a write is under way, and writes are not forced to
- * the disk, because a manager sends all records again. The stages of pairs are the exception. A full disk must not stop
- * the network: the next change also writes what has failed.
+ * Persists the managers' network records in <state dir>/networks, one database entry for each. With them, a restarted
+ * swarmd keeps all networks and names while no manager responds.
+ *
+ * Changes are batched while a write is in progress. Writes are not synced, because a manager sends all records again.
+ * The exception is the stage of each node pair (whether it uses WireGuard or plain VXLAN), which only this node knows.
+ * A full disk must not stop the network: a failed write is retried with the next change.
  */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -40,7 +42,7 @@ export class RecordStore {
   #writer: BatchWriter;
   readonly #dirty = new Set<Unit>();
   #writing: Promise<void> | undefined;
-  /** The stages of pairs that `open` has found, by node id. */
+  /** The stages of node pairs that `open` has found, by the peer's node id. */
   readonly stages = new Map<string, PairStage>();
 
   constructor(options: {
@@ -83,7 +85,7 @@ export class RecordStore {
     for (const unit of units) this.#dirty.add(unit);
     this.#writing ??= this.#writeAll();
   }
-  /** Writes what has failed before, if there is space on the disk, and closes the files. */
+  /** Retries failed writes, and closes the files. */
   async close(): Promise<void> {
     await this.#writing;
     await this.#writeAll();
@@ -107,12 +109,12 @@ export class RecordStore {
     return found;
   }
   async #writeAll(): Promise<void> {
-    await Promise.resolve(); // gathers all changes of this turn in one batch
+    await Promise.resolve(); // batches the changes of this event loop turn
     while (this.#dirty.size > 0) {
       const units = [...this.#dirty];
       this.#dirty.clear();
       try {
-        // A new record does not contain its node's id yet.
+        // A newly created database does not contain its node's id yet.
         const owner = { type: 'put' as const, key: NODE_KEY, value: Buffer.from(this.#nodeId) };
         await this.#writer.write([owner, ...units.map((unit) => this.#operation(unit))]);
         if (units.some((unit) => kindOf(unit) === 'pair')) await this.#db.put(owner.key, owner.value, { sync: true });

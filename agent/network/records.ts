@@ -1,7 +1,10 @@
 /**
- * The network records that managers have sent to this node, by key, with indexes that keep the cost of a change at its
- * size. Each change marks the units that must be processed again. A unit is one record, with the kernel entries and
- * names that follow from it. Only the stages of pairs (tunnels/pair.ts) are this node's own records.
+ * The network records that managers have sent to this node: networks, endpoints (a task's addresses in one network),
+ * services, published ports and peer nodes. Indexes keep the cost of a change proportional to its size. Each change
+ * marks as dirty the records whose kernel entries and DNS names must be computed again.
+ *
+ * The records of the kind `pair` are this node's own: they say whether traffic with a peer uses WireGuard or plain
+ * VXLAN (tunnels/pair.ts).
  */
 import { must } from '../../lib/assert.js';
 import { canonicalAddress, type Family } from '../../lib/ip.js';
@@ -24,23 +27,24 @@ export type Unit = `${Kind}/${string}`;
 
 export const kindOf = (unit: Unit): Kind => unit.slice(0, unit.indexOf('/')) as Kind;
 
-/** An endpoint before and after a change. If it ended or moved, its connections may have to end. */
+/** An endpoint before and after a change. If it was removed or has moved, its connections may have to end. */
 export interface EndpointChange {
   before: NetworkEndpoint | undefined;
   after: NetworkEndpoint | undefined;
 }
 
+/** The changes that have not been applied to the kernel yet. */
 export interface Dirty {
   units: Set<Unit>;
-  /** By key. Several changes of one endpoint are merged. */
+  /** By endpoint key. Several changes of one endpoint are merged. */
   endpoints: Map<string, EndpointChange>;
-  /** The previous versions, by key. Undefined for new services. */
+  /** The previous version of each changed service, by key. Undefined for new services. */
   services: Map<string, NetworkService | undefined>;
   /** Every version of the ports that were published, changed or removed, or whose backends have changed. */
   ports: Set<PublishedPort>;
-  /** Addresses (see `addressKey`) that the record with their key did not have before. */
+  /** The addresses (see `toAddressKey`) that an endpoint or a service did not have before. */
   newAddresses: Set<string>;
-  /** Keys of services with endpoints behind a path that has broken or healed. */
+  /** The keys of services with endpoints on a node to which the path has broken or healed. */
   redirected: Set<string>;
 }
 
@@ -53,7 +57,10 @@ export const nothingDirty = (): Dirty => ({
   redirected: new Set(),
 });
 
-/** Notes that an earlier process has put these changes in force. They stay due, but later ones start from them. */
+/**
+ * Marks these changes as already applied by an earlier swarmd process. They stay dirty, but count as the previous state
+ * for later changes.
+ */
 export function markInherited(dirty: Dirty): void {
   for (const change of dirty.endpoints.values()) change.before = change.after;
   dirty.services.clear();
@@ -87,20 +94,26 @@ export class Records implements NetworkRecords {
   services = new Map<string, NetworkService>();
   ports = new Map<string, PublishedPort>();
   peers = new Map<string, NetworkPeer>();
-  /** By the key of their service. Only the serving ones get new connections. */
+  /** By "serviceId/networkId". Only the serving endpoints get new connections. */
   readonly #endpointsOf = new Map<string, Map<string, NetworkEndpoint>>();
   readonly #portsOf = new Map<string, Set<string>>();
-  /** Number of endpoints with an address. For a moment, a container that has ended and the next one may share it. */
+  /** How many endpoints have each address. For a moment, an exited container and its successor may share an address. */
   readonly #holders = new Map<string, number>();
 
-  /** Extensions of the ingress network that this node has not set up. It cannot reach the tasks there. */
+  /**
+   * The extensions (additional subnets) of the ingress network that this node has not set up. The node cannot reach the
+   * tasks in them.
+   */
   #absent: ReadonlySet<string> = new Set();
   #mesh: readonly NodeNetwork[] = [];
 
-  /** See `avoid`. */
+  /** The destinations behind broken paths, as "nodeId/networkId". */
   #unreachable: ReadonlySet<string> = new Set();
   #encryption: EncryptionMode = 'off';
-  /** By node id. They outlast the peers' records, which a node has only while it takes part in a network. */
+  /**
+   * The stage of the tunnel with each peer, by node id. The stages outlast the peers' records, which a node has only
+   * while it takes part in a network.
+   */
   readonly #stages = new Map<string, PairStage>();
 
   /** The swarm's setting, as of the last network record. */
@@ -110,7 +123,7 @@ export class Records implements NetworkRecords {
   stageOf(nodeId: string): PairStage {
     return this.#stages.get(nodeId) ?? 'new';
   }
-  /** How packets travel to a peer. Those of networks with the option `encrypted` always take the tunnel. */
+  /** Returns how packets travel to a peer. Packets of networks with the option `encrypted` always take the tunnel. */
   transportTo(nodeId: string): 'plain' | 'tunnel' {
     const isPlain = this.#encryption === 'on' ? this.stageOf(nodeId) === 'plain' : this.#encryption === 'off';
     return isPlain ? 'plain' : 'tunnel';
@@ -143,13 +156,15 @@ export class Records implements NetworkRecords {
     const present = this.#mesh.filter(({ id }) => !this.#absent.has(id));
     return addressesOf(this.#preferred(present.flatMap(({ id }) => this.servingOf(`${serviceId}/${id}`))), family);
   }
-  /** Notes which extensions are not set up here. Published ports leave out their tasks until they are. */
+  /**
+   * Sets which extensions of the ingress network are not set up on this node. Published ports omit the tasks in them.
+   */
   noteAbsent(networkIds: readonly string[], dirty: Dirty): void {
     if (networkIds.length === this.#absent.size && networkIds.every((id) => this.#absent.has(id))) return;
     this.#absent = new Set(networkIds);
     this.#touchPorts(this.ports.keys(), dirty);
   }
-  /** Notes where broken paths lead. Endpoints there are backends only if their service has no others. */
+  /** Sets the destinations behind broken paths. Their endpoints are backends only if their service has no others. */
   avoid(places: readonly Place[], dirty: Dirty): void {
     const before = this.avoided;
     this.#unreachable = new Set(places.map(placeKey));
@@ -218,7 +233,10 @@ export class Records implements NetworkRecords {
     };
   }
 
-  /** All networks carry the setting, and change together. Call it before the changes are applied. */
+  /**
+   * All network records carry the swarm's encryption setting, and change together. Call it before the changes are
+   * applied.
+   */
   #followEncryption({ update_networks: [network] }: NetworkChanges, dirty: Dirty): void {
     if (!network) return;
     const [was, mode] = [this.#encryption, modeOf(network.encryption)];
@@ -226,7 +244,7 @@ export class Records implements NetworkRecords {
     const putAll = (ids: Iterable<string>, stage: PairStage): void =>
       this.putStages(new Map([...ids].map((id) => [id, stage])), dirty);
     if (mode === 'off' && this.#stages.size > 0) putAll(this.#stages.keys(), 'new');
-    // Traffic that flows must not stop until its tunnel is there.
+    // Existing traffic must keep flowing until its tunnel is established.
     if (was === 'off' && mode === 'on') putAll(this.#peersInNetworks(), 'plain');
     if (mode !== was) for (const id of this.peers.keys()) dirty.units.add(`peer/${id}`);
   }
@@ -263,8 +281,8 @@ export class Records implements NetworkRecords {
     return before;
   }
   /**
-   * Everything in a network depends on its number and kind. The entries of peers also depend on whether there is a
-   * network for published ports.
+   * Everything in a network depends on the network's VNI and kind. The entries of peers also depend on whether there is
+   * an ingress network.
    */
   #putNetwork(id: string, network: NodeNetwork | undefined, dirty: Dirty): void {
     const before = this.#put('network', this.networks, id, network, dirty);
@@ -344,7 +362,7 @@ type Place = Pick<NetworkEndpoint, 'node_id' | 'network_id'>;
 const placeKey = ({ node_id, network_id }: Place): string => `${node_id}/${network_id}`;
 const serviceKeyOf = ({ service_id, network_id }: NetworkEndpoint): string => `${service_id}/${network_id}`;
 
-/** In the kernel's notation, sorted and without duplicates. */
+/** Returns the addresses in the kernel's notation, sorted and without duplicates. */
 function addressesOf(endpoints: readonly NetworkEndpoint[], family: Family): string[] {
   const all = endpoints.flatMap(({ addresses }) =>
     family === 4 ? addresses.slice(0, 1) : addresses.slice(1).map(canonicalAddress),

@@ -1,6 +1,7 @@
 /**
- * Decides when a node looks for changes of others and repairs them: at once when rules of ours were deleted, soon after
- * any other notice of the kernel, and else rarely, for what the kernel does not report.
+ * Decides when a node checks for changes that other programs have made to its networks, and repairs them: at once when
+ * rules of ours were deleted, soon after any other notification of the kernel, and otherwise rarely, for what the
+ * kernel does not report.
  */
 import { Backoff } from '../../lib/backoff.js';
 import type { Cancel, Clock, Millis } from '../../lib/clock.js';
@@ -17,17 +18,20 @@ export interface RepairsOptions {
   checkAll: () => Promise<unknown>;
   /** Checks the kernel's table and entries at once. The rest follows when the engine has answered. */
   checkKernelFirst: () => Promise<unknown>;
-  /** For a node without networks, where no repair would show that the engine's rules were flushed. */
+  /**
+   * Called instead of a check on a node without networks, where no repair would reveal that the engine's rules were
+   * flushed.
+   */
   checkHost: () => void;
 }
 
 /** Regular checks take at most a twentieth of the time, even with ten thousand services. */
 const SHARE = 20;
-/** The fastest of this many checks shows what one costs. The slower ones have waited for a busy host. */
+/** The fastest of this many checks shows what a check costs. The slower ones have waited for a busy host. */
 const SAMPLES = 3;
 /**
- * Time from a notice to its check. A firewall reloads in several steps. The time grows while notices keep coming, so
- * that a program which deletes rules all the time does not keep this node busy.
+ * The delay from a loss of rules to its check, since a firewall reloads in several steps. The delay grows while losses
+ * keep coming, so that a program which deletes rules all the time does not keep this node busy.
  */
 const AFTER_NOTICE: { first: Millis; most: Millis } = { first: 100, most: 5_000 };
 
@@ -38,7 +42,7 @@ export class Repairs {
   #isChecking = false;
   /** The time since the last regular check. */
   #unchecked: Millis = 0;
-  /** Whether there was a notice since the last regular check. */
+  /** Whether a loss of rules was reported in the current period. */
   #hadNotice = false;
   #cancelRegular: Cancel | undefined;
   #cancelNoticed: Cancel | undefined;

@@ -1,9 +1,11 @@
 /**
- * Chooses the name server of containers that users run by hand in our networks. Their engine's own resolver would ask
- * the host's servers, which know no service. It asks from the host, or, in engines up to 24, from the container. We
- * redirect the latter queries if they arrive by one of our bridges (table.ts), but a container that is also in a
- * network of its engine may send them through that one. So the container's resolv.conf must name our gateway. The
- * engine does not overwrite this file once somebody else has changed it. For names that only the engine's resolver
+ * Points the resolv.conf of standalone containers (`docker run`) in overlay networks at our DNS server. The engine's
+ * own resolver would query the host's servers, which know no service. It sends those queries from the host or, in
+ * engines up to 24, from the container. We redirect the latter if they arrive by one of our bridges (table.ts), but a
+ * container that is also in one of the engine's own networks may send them through that network. So the container's
+ * resolv.conf must name our gateway.
+ *
+ * The engine does not overwrite this file once somebody else has changed it. For names that only the engine's resolver
  * knows, see engine-names.ts.
  */
 import { watch } from 'node:fs';
@@ -14,30 +16,30 @@ import type { Log } from '../../lib/log.js';
 
 const ENGINE = 'nameserver 127.0.0.11';
 /**
- * Comments in the file of engines from 25 on: the servers that their resolver asks, and those that it asks from the
- * host.
+ * Engines from 25 on list their resolver's upstream servers in a comment of the file, and mark those that are queried
+ * from the host.
  */
 const SERVERS = /^# ExtServers: /m;
 const FROM_HOST = /^# ExtServers: \[.*\bhost\(/m;
 const NOTE = '# swarm-ts: this name server knows the services of the network, and asks the host’s for the rest.';
 
 /**
- * Returns the file with the gateway instead of the engine's resolver. Undefined if the container already asks us, or
- * uses a server that somebody chose.
+ * Returns the file with the gateway instead of the engine's resolver. Undefined if the container already uses our
+ * server, or uses a server that somebody chose.
  */
 export function askingGateway(text: string, gateway: string): string | undefined {
   if ((SERVERS.test(text) && !FROM_HOST.test(text)) || !text.split('\n').includes(ENGINE)) return undefined;
   return text.replace(ENGINE, `${NOTE}\nnameserver ${gateway}`);
 }
 
-/** Returns the file as the engine wrote it. Undefined if it is unchanged. */
+/** Returns the file as the engine wrote it. Undefined if we have not changed it. */
 export function askingEngine(text: string, gateway: string): string | undefined {
   const ours = `${NOTE}\nnameserver ${gateway}`;
   return text.includes(ours) ? text.replace(ours, ENGINE) : undefined;
 }
 
 export interface ResolvFile {
-  /** Returns the engine's folder. */
+  /** Returns the engine's data directory, such as /var/lib/docker. */
   rootDir: () => Promise<string>;
   containerId: string;
   log: Log;
@@ -47,9 +49,9 @@ const folderOf = async ({ rootDir, containerId }: ResolvFile): Promise<string> =
   join(await rootDir(), 'containers', containerId);
 
 /**
- * Calls `onWritten` after each change of the file, until `signal` is aborted. Engines write their resolver into it
- * after they have reported that the container enters a network, and just before its program starts. Resolves when it
- * watches. Never rejects.
+ * Calls `onWritten` after each change of the file, until `signal` is aborted. Engines write their resolver into the
+ * file after they have reported that the container connects to a network, and just before its program starts. Resolves
+ * when the watch has begun. Never rejects.
  */
 export async function watchResolvFile(of: ResolvFile, onWritten: () => void, signal: AbortSignal): Promise<void> {
   const failed = (error: unknown): void =>
@@ -72,14 +74,15 @@ export async function changeResolvFile(of: ResolvFile, change: (text: string) =>
   const { containerId, log } = of;
   try {
     const folder = await folderOf(of);
-    // Never creates it: the engine may be removing the container's folder, and could not if a new file appeared there.
+    // Never creates the file: the engine may be removing the container's folder, and could not if a new file appeared
+    // there.
     const file = await open(join(folder, 'resolv.conf'), 'r+');
     try {
       const text = await file.readFile('utf8');
       if (!SERVERS.test(text) && (await hasServers(folder))) return;
       const changed = change(text);
       if (changed === undefined) return;
-      // in place, because the container has mounted this very file
+      // Written in place, because this very file is mounted in the container.
       const { bytesWritten } = await file.write(changed, 0);
       await file.truncate(bytesWritten);
     } finally {

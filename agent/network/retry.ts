@@ -2,7 +2,7 @@ import type { Backoff } from '../../lib/backoff.js';
 import type { Cancel, Clock } from '../../lib/clock.js';
 import type { Complaint } from './complaint.js';
 
-/** Retries after failures, with growing pauses, until there is no problem left. */
+/** Schedules retries with backoff, until an attempt reports no problem. */
 export class Retry {
   readonly #options: { clock: Clock; backoff: Backoff; complaint: Complaint; again: () => void };
   #cancel: Cancel | undefined;
@@ -12,7 +12,7 @@ export class Retry {
     this.#options = options;
   }
 
-  /** `err`: the present problems; "" for none. */
+  /** `err` describes the current problems; "" if there are none. */
   note(err: string): void {
     const { clock, backoff, complaint, again } = this.#options;
     complaint.about(err);

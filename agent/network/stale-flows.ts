@@ -1,6 +1,6 @@
 /**
- * Decides which UDP flows are stale: they lead somewhere else than a new flow would. A steady sender keeps its flow
- * alive for ever, so it would never notice a change. Pure.
+ * Decides which UDP flows in the kernel's connection tracking are stale: they lead somewhere else than a new flow
+ * would. A steady sender keeps its flow alive for ever, so it would never notice a change. Pure.
  */
 import { addressPart, contains, parseAddress, subnetOf, type Block } from '../../lib/ip.js';
 import type { PublishedPort } from '../../proto/gen/swarm/v1/PublishedPort.js';
@@ -13,11 +13,11 @@ export interface Flow {
   destination: string;
   sourcePort: string;
   destinationPort: string;
-  /** Address and port that answer. They differ from the destination if a rule has translated it. */
+  /** The address and port that reply. They differ from the destination if a rule has translated it. */
   responder: string;
   responderPort: string;
   /**
-   * Whether it has ended. A client that connects again from the same port starts a new connection (kernel,
+   * Whether the connection has ended. A client that connects again from the same port starts a new connection (kernel,
    * nf_conntrack_proto_tcp).
    */
   isOver: boolean;
@@ -29,7 +29,10 @@ interface Target {
   port: string;
 }
 
-/** What has changed for flows. Other flows are never stale, because they may belong to other programs. */
+/**
+ * Collects the changes that can make flows stale. Flows that no change concerns are never stale, because they may
+ * belong to other programs.
+ */
 export class Suspects {
   readonly #records: Records;
   /** Addresses that have stopped serving their service. */
@@ -65,7 +68,7 @@ export class Suspects {
     }
     this.#notePorts(ports);
   }
-  /** Suspects the flows to all virtual addresses and published ports. */
+  /** Makes the flows to all virtual IPs and published ports candidates for deletion. */
   noteAll(): void {
     for (const { virtual_ip } of this.#records.services.values())
       if (virtual_ip !== '') this.#virtualIps.add(virtual_ip);
@@ -75,7 +78,7 @@ export class Suspects {
     for (const { protocol, published_port } of ports) if (protocol === 'udp') this.#ports.add(String(published_port));
   }
 
-  /** Returns a function that tells whether a flow is stale. `devices`: those of this host. */
+  /** Returns a function that tells whether a flow is stale. `devices` are this host's network devices. */
   judge(devices: readonly Device[]): (flow: Flow) => boolean {
     const rules = new Rules(this.#records, devices);
     return ({ destination, destinationPort, responder, responderPort }) => {
@@ -91,10 +94,10 @@ export class Suspects {
   }
 }
 
-/** What the chains `pre` and `published` of table.ts do with a new UDP flow. */
+/** Models what our nftables chains `pre` and `published` (host/network/table.ts) do with a new UDP flow. */
 class Rules {
   readonly #records: Records;
-  /** Keys of services, by their virtual addresses. */
+  /** The keys of services, by their virtual IPs. */
   readonly #services: ReadonlyMap<string, string>;
   readonly #ports: readonly PublishedPort[];
   readonly #local: ReadonlySet<string>;
@@ -110,7 +113,7 @@ class Rules {
     );
   }
 
-  /** Undefined: no virtual address or published port concerns this destination. */
+  /** Returns undefined if the destination is neither a virtual IP nor a published port. */
   targetOf(address: string, port: string): Target | undefined {
     const records = this.#records;
     const service = this.#services.get(address);

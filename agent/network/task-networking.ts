@@ -29,7 +29,7 @@ export const addressesOf = (task: Task): string[] =>
     .flatMap(({ addresses }) => addresses.map(addressPart))
     .filter((address) => !address.includes(':'));
 
-/** `networks`: those of the task's attachments, in their order. */
+/** `networks` are the networks of the task's attachments, in the same order. */
 export function networkingOf(task: Task, networks: readonly NodeNetwork[]): TaskNetworking {
   const predefined = predefinedOf(task);
   const attachments = attachmentsOf(task);

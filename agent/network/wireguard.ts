@@ -1,9 +1,9 @@
 /**
  * This node's WireGuard device and its key. tunnels/ decides about its peers.
  *
- * The private key is in the kernel while the device exists, so that connections survive a restart of swarmd. It is on
- * no disk: a host that has booted has a new one. If the kernel has no WireGuard, the program wireguard-go creates an
- * equivalent device.
+ * The private key is in the kernel while the device exists, so that connections survive a restart of swarmd. It is
+ * never stored on disk, so a host has a new key after each boot. If the kernel has no WireGuard, the program
+ * wireguard-go creates an equivalent device.
  */
 import { generateKeyPairSync } from 'node:crypto';
 import { messageOf, SwarmError, swarmError } from '../../lib/errors.js';
@@ -20,7 +20,7 @@ interface KeyPair {
   public: string;
 }
 
-/** If an administrator has turned IPv6 off for new devices, this one needs it turned on. */
+/** If an administrator has turned IPv6 off for new devices, this device needs it turned on. */
 const HAS_IPV6 = `net.ipv6.conf.${WIREGUARD}.disable_ipv6=0`;
 
 /** The system limits the length of a command line. */
@@ -37,7 +37,7 @@ export interface WantedTunnel {
 export class Wireguard {
   readonly #commands: Commands;
   #keys: KeyPair | undefined;
-  /** See `#labelled`. */
+  /** The public key from the device's alias, for when `wg` cannot read the keys. */
   #label = '';
   #problem = '';
   #looking: Promise<void> | undefined;
@@ -59,7 +59,7 @@ export class Wireguard {
     return this.#problem;
   }
 
-  /** Finds out whether this node can encrypt, unless it already has a key. */
+  /** Loads or generates the keys, unless they are known. Returns whether this node can encrypt. */
   async look(): Promise<boolean> {
     if (this.#keys) return true;
     this.#looking ??= this.#look().finally(() => (this.#looking = undefined));
@@ -68,8 +68,8 @@ export class Wireguard {
   }
 
   /**
-   * The same, but also checks the tool if there is a key, because somebody may have removed it. The tunnel keeps
-   * working without it.
+   * Like `ensureKeys`, but also checks that the program `wg` still runs, because somebody may have removed it. An
+   * existing tunnel keeps working without the program.
    */
   async lookAgain(): Promise<void> {
     if (!(await this.look())) return;
@@ -111,7 +111,7 @@ export class Wireguard {
     return true;
   }
 
-  /** Returns undefined if the device is not set up, or the tool fails. `keep` reports why. */
+  /** Returns undefined if the device is not set up, or `wg` fails. `ensureDevice` reports why. */
   async read(): Promise<TunnelState | undefined> {
     if (!this.#keys) return undefined;
     try {
@@ -122,7 +122,7 @@ export class Wireguard {
       return undefined;
     }
   }
-  /** `changes`: arguments of `wg set`, for each peer. */
+  /** `changes` has the arguments of `wg set` for each peer. */
   async setPeers(changes: readonly string[][]): Promise<void> {
     for (let at = 0; at < changes.length; at += PEERS_AT_ONCE)
       await output(this.#commands, ['wg', 'set', WIREGUARD, ...changes.slice(at, at + PEERS_AT_ONCE).flat()]);
@@ -140,9 +140,9 @@ export class Wireguard {
     }
   }
   /**
-   * Returns the public key that an earlier swarmd stored as the device's alias. The tunnel keeps working if the tool is
-   * missing. But if this node stopped reporting its key, the others would remove it, and running tasks would be cut
-   * off.
+   * Returns the public key that an earlier swarmd stored as the device's alias. The tunnel keeps working if `wg` is
+   * missing. But if this node stopped reporting its key, the other nodes would remove it, and running tasks would be
+   * cut off.
    */
   async #labelled(): Promise<string> {
     try {
@@ -193,7 +193,7 @@ export class Wireguard {
     try {
       if (await startDaemon(this.#commands, ['wireguard-go', WIREGUARD])) return;
     } catch (error) {
-      // Its own messages say little about failures, and much about other things.
+      // The output of wireguard-go says little about failures, and much about other things.
       throw swarmError(
         'COMMAND_FAILED',
         { command: 'wireguard-go', detail: `it needs /dev/net/tun, and ${why}` },
@@ -213,14 +213,14 @@ function newKeys(): KeyPair {
   return { private: standard(d), public: standard(x) };
 }
 
-/** The tool prints "(none)" if there is no key. */
+/** `wg` prints "(none)" if there is no key. */
 const isKey = (text: string): boolean => wireguardKey(text, '') === undefined;
 
 export interface TunnelState {
   privateKey: string;
   publicKey: string;
   port: number;
-  /** By their keys. */
+  /** By public key. */
   peers: ReadonlyMap<string, WireguardPeer>;
 }
 
@@ -230,12 +230,12 @@ export interface WireguardPeer {
   /** Seconds, or "off". */
   keepalive: string;
   hasHandshake: boolean;
-  /** In bytes. */
+  /** `received` and `sent` are in bytes. */
   received: number;
   sent: number;
 }
 
-/** Reads the output of `wg show DEVICE dump`: a line for the device, and one for each peer. */
+/** Parses the output of `wg show DEVICE dump`: a line for the device, and one for each peer. */
 export function readTunnel(text: string): TunnelState {
   const [own = '', ...rest] = text.trimEnd().split('\n');
   const [privateKey = '', publicKey = '', port = '0'] = own.split('\t');

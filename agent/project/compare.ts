@@ -1,4 +1,7 @@
-/** Compares a volume with what the project has put there. */
+/**
+ * Compares a volume's content with the project files that were written into it, and plans the three-way merge of a new
+ * version. `base` is the manifest of the files that were last written, and `wanted` is the manifest of the new version.
+ */
 import type { Millis } from '../../lib/clock.js';
 import { sameContent, type Entry, type Manifest } from '../../model/project/manifest.js';
 import {
@@ -14,7 +17,10 @@ import {
 } from '../../model/project/merge.js';
 import type { SafeTree } from './safe-tree.js';
 
-/** File times advance in steps, so a file that has just changed may change again without a new time. */
+/**
+ * File times have a coarse resolution, so a file that changed less than this long ago may change again without a new
+ * time.
+ */
 const SETTLED_MS: Millis = 2000;
 
 const sizesOf = (...entries: (Entry | undefined)[]): number[] =>
@@ -22,15 +28,15 @@ const sizesOf = (...entries: (Entry | undefined)[]): number[] =>
 const isSame = (found: Found | undefined, entry: Entry | undefined): boolean =>
   found?.kind !== 'other' && sameContent(found, entry);
 
-/** Remembers the files that had the project's content, so that the next look only reads their times. */
+/** Remembers the files that matched the project's content, so that the next check only has to stat them. */
 export interface Verified {
   stamps: Map<string, string>;
   now: Millis;
 }
 
 /**
- * Whether the folder has other content than `base`. Modes and owners do not count, since many images set them at each
- * start. Nor do new, empty folders, which the engine makes for mounts.
+ * Whether the folder's content differs from `base`. Modes and owners do not count, since many images set them at each
+ * start. Nor do new, empty folders, which the engine creates as mount points.
  */
 export async function hasWrites(tree: SafeTree, base: Manifest, verified?: Verified): Promise<boolean> {
   let seen = 0;
@@ -47,13 +53,13 @@ export async function hasWrites(tree: SafeTree, base: Manifest, verified?: Verif
   return seen < base.size - 1;
 }
 
-/** Changes nothing. */
+/** Returns the steps and conflicts of a merge. Changes nothing. */
 export async function mergeOf(tree: SafeTree, input: Omit<MergeInput, 'found' | 'dataFolders'>): Promise<Merge> {
   const { base, wanted } = input;
   const found = new Map<string, Found>();
   for (const path of pathsToRead(base, wanted)) {
     const entry = await tree.read(path, sizesOf(base.get(path), wanted.get(path)));
-    // A file can only take the place of a folder that the merge empties.
+    // A file can replace a folder only if the merge empties that folder.
     const isInTheWay = entry?.kind === 'folder' && (wanted.get(path)?.kind ?? 'folder') !== 'folder';
     if (entry) found.set(path, isInTheWay && (await hasMore(tree, input, path)) ? { kind: 'other' } : entry);
   }
@@ -63,7 +69,10 @@ export async function mergeOf(tree: SafeTree, input: Omit<MergeInput, 'found' | 
   return planMerge({ ...input, found, dataFolders });
 }
 
-/** Counts those of the steps that the volume shows as the project's. Otherwise they would look like writes of a task. */
+/**
+ * Adds to the provenance the steps that have already taken effect in the volume. Otherwise they would look like writes
+ * of a task.
+ */
 export async function withDoneSteps(
   tree: SafeTree,
   before: Provenance,
@@ -80,6 +89,7 @@ export async function withDoneSteps(
   return { base: withoutOrphans(base), taskPaths };
 }
 
+/** Whether the folder contains anything that a task has written. */
 async function hasMore(tree: SafeTree, { base, taskPaths }: Provenance, folder: string): Promise<boolean> {
   for await (const { path } of tree.walk(folder))
     if (taskPaths.has(path) || !isSame(await tree.read(path, sizesOf(base.get(path))), base.get(path))) return true;

@@ -1,4 +1,7 @@
-/** Finds the user as whom a container will run. The project's files belong to that user, so that it can use all of them. */
+/**
+ * Finds the user that a container will run as. The project's files are owned by that user, so that it can use all of
+ * them.
+ */
 import { buffer } from 'node:stream/consumers';
 import { tarEntries, TYPES } from '../../engine/archives/tar-entries.js';
 import type { VolumeClient } from '../volumes/engine.js';
@@ -7,7 +10,10 @@ import type { Owner } from './safe-tree.js';
 const TABLE_BYTES_MAX = 1024 * 1024;
 const isId = (text: string): boolean => /^\d{1,9}$/.test(text);
 
-/** Follows the engine: "user" or "user:group", each a name or an id. It refuses an unknown name itself, at the start. */
+/**
+ * Resolves "user" or "user:group", each a name or an id, as the engine does. An unknown name needs no error here, since
+ * the engine rejects it at the start.
+ */
 export async function userOf(client: Pick<VolumeClient, 'find' | 'open'>, containerId: string): Promise<Owner> {
   const container = await client.find<{ Config: { User?: string } }>(`/containers/${containerId}/json`);
   const [user = '', group = ''] = (container?.Config.User ?? '').split(':');
@@ -20,7 +26,7 @@ export async function userOf(client: Pick<VolumeClient, 'find' | 'open'>, contai
   return { uid: isId(uid) ? Number(uid) : 0, gid: isId(gid) ? Number(gid) : 0 };
 }
 
-/** An image may have no such file. */
+/** Reads a colon-separated file such as /etc/passwd from the container. Returns no rows if the image lacks the file. */
 async function readTable(client: Pick<VolumeClient, 'open'>, containerId: string, path: string): Promise<string[][]> {
   const answer = await client.open('GET', `/containers/${containerId}/archive?path=${path}`, {});
   try {

@@ -1,4 +1,7 @@
-/** The filesets that this node's tasks mount. One stays for as long as a task has it, and a while longer for its successor. */
+/**
+ * Caches the filesets that this node's tasks mount. A fileset is the packed content of one mounted file or folder of a
+ * project. It stays cached while a task uses it, and a while longer for the task's successor.
+ */
 import { createReadStream, createWriteStream, existsSync } from 'node:fs';
 import { link, mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -10,7 +13,7 @@ import { readFileset, verifyFileset, type Fileset } from '../../model/project/fi
 import type { FilesetRef } from '../../proto/gen/swarm/v1/FilesetRef.js';
 import type { Download } from '../../proto/rpc/fileset-download.js';
 
-/** Gets a fileset from any manager. Throws as `downloadFileset`. */
+/** Downloads a fileset from any manager. Throws the same errors as `downloadFileset`. */
 export type FetchFileset = (download: Omit<Download, 'from'>) => Promise<void>;
 
 interface Options {
@@ -28,7 +31,10 @@ export class FilesetCache {
     this.#options = options;
   }
 
-  /** A hard link in the task's folder counts its use. Throws FILESET_MISSING, FILESET_UNREACHABLE. */
+  /**
+   * Downloads the fileset if necessary, and passes it to `use`. A hard link in the task's folder serves as a reference
+   * count. Throws FILESET_MISSING, FILESET_UNREACHABLE.
+   */
   async read<Result>(
     fileset: FilesetRef,
     taskFolder: string,
@@ -48,7 +54,9 @@ export class FilesetCache {
     }
   }
 
-  /** Each change of a file's links sets its ctime. */
+  /**
+   * Removes the filesets that have been unused for a while. The ctime shows when a file was last linked or unlinked.
+   */
   async sweep(): Promise<void> {
     const { folder, clock } = this.#options;
     for (const name of existsSync(folder) && this.#downloads.size === 0 ? await readdir(folder) : []) {
@@ -72,7 +80,7 @@ export class FilesetCache {
     this.#downloads.set(path, running);
     return running;
   }
-  /** The stack is a part of the name, so that a task gets no fileset that only another stack has sent. */
+  /** The stack is a part of the name, so that a task cannot get a fileset that only another stack has uploaded. */
   #pathOf({ stack, digest }: FilesetRef): string {
     return join(this.#options.folder, `${Buffer.from(stack).toString('base64url')}.${digest}`);
   }

@@ -1,7 +1,9 @@
 /**
- * Provides the project mounts of this node's tasks.
+ * Provides the project mounts of this node's tasks: relative bind mounts of a stack file, whose files the cluster
+ * distributes. A read-only mount becomes a private copy of the files for each task. A writable mount becomes a volume
+ * into which the files are merged ("seeded").
  *
- * Owns: its folder, with the cache of filesets and a folder for each task that has any.
+ * Owns: its folder, with the cache of filesets and a subfolder for each task that has project mounts.
  */
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rm } from 'node:fs/promises';
@@ -28,7 +30,10 @@ import { asBindMount, ensureFile, ensureFolder, holderOf, pinSource, subpathOf, 
 import { unpack } from './unpack.js';
 import { WantedFiles } from './wanted-files.js';
 
-/** What tasks need of it. Its methods throw PROJECT_MOUNT_FAILED, FILESET_MISSING, FILESET_UNREACHABLE and the engine's errors. */
+/**
+ * The methods that tasks need. They throw PROJECT_MOUNT_FAILED, FILESET_MISSING, FILESET_UNREACHABLE and the engine's
+ * errors.
+ */
 export type TaskProjectMounts = Pick<ProjectMounts, 'prepare' | 'beforeStart' | 'written' | 'release' | 'sweep'> & {
   wanted: Pick<WantedFiles, 'assign' | 'running'>;
 };
@@ -51,7 +56,7 @@ export class ProjectMounts {
   readonly #options: Options;
   readonly #closing = new AbortController();
   readonly #cache: FilesetCache;
-  /** By task and volume: see `Verified`. */
+  /** By task id, volume name and path: the stat values of files that were last found unchanged. */
   readonly #stamps = new Map<string, Map<string, Map<string, string>>>();
 
   constructor(options: Options) {
@@ -68,7 +73,10 @@ export class ProjectMounts {
     this.#closing.abort(swarmError('FILESET_UNREACHABLE', { detail: 'this node stops' }));
   }
 
-  /** Gets the task's files, and returns the mounts for its container. `spec`: that of the task, expanded. */
+  /**
+   * Downloads the task's files, and returns the mounts for its container. `spec` is the task's spec with its templates
+   * expanded.
+   */
   async prepare(task: Task, spec: ContainerSpec, host: Host): Promise<{ mounts: Mount[]; files: FileMount[] }> {
     const files: FileMount[] = [];
     const mounts = new Map(spec.mounts.map((mount) => [mount, [mount]]));
@@ -93,7 +101,7 @@ export class ProjectMounts {
     await eachOf(spec, async (project) => {
       const volume = project.volume === '' ? undefined : await this.#volumeOf(project, spec);
       if (!volume) return;
-      await volumes.reserve(volume, this.wanted.seedOf(task, project)); // a copy may have emptied it since
+      await volumes.reserve(volume, this.wanted.seedOf(task, project)); // a volume copy may have emptied it
       await volumes.merge(volume, this.wanted.seedOf(task, project), {
         ownerOf,
         mounted: this.wanted.mountedIn(volume.Name),
@@ -113,7 +121,7 @@ export class ProjectMounts {
     });
   }
 
-  /** Returns those of the task's volumes that began as mere copies of the project's files, and have been written to. */
+  /** Returns the task's volumes that began as plain copies of the project's files, and have since been written to. */
   async written(task: Task): Promise<string[]> {
     const { engine, volumes } = this.#options;
     const ofTask = this.#stamps.get(task.id) ?? new Map<string, Map<string, string>>();
@@ -128,13 +136,13 @@ export class ProjectMounts {
     return names;
   }
 
-  /** Removes the copies of a task that has ended. */
+  /** Removes the file copies of a terminated task. */
   async release({ id }: Pick<Task, 'id'>): Promise<void> {
     this.#stamps.delete(id);
     this.wanted.ended(id);
     await this.#remove([id]);
   }
-  /** Removes the copies of all other tasks. */
+  /** Removes the file copies of all tasks except `taskIds`. */
   async sweep(taskIds: ReadonlySet<string>): Promise<void> {
     const folder = join(this.#options.folder, 'tasks');
     if (existsSync(folder)) await this.#remove((await readdir(folder)).filter((id) => !taskIds.has(id)));
@@ -148,7 +156,10 @@ export class ProjectMounts {
     }
   }
 
-  /** An engine wants the source of a mount to exist when it creates the container. */
+  /**
+   * Creates the still empty source of a read-only mount, since the engine requires it to exist when it creates the
+   * container.
+   */
   async #prepareCopy(task: Task, project: ProjectMount, at: number): Promise<FileMount> {
     const top = join(this.#folderOf(task), String(at));
     await mkdir(top, { recursive: true });
@@ -173,7 +184,10 @@ export class ProjectMounts {
     });
   }
 
-  /** Returns the engine's mounts for those of the volume's mounts that it cannot take as they are. */
+  /**
+   * Prepares a writable mount's volume. Returns replacements for the subpath mounts that the engine is too old to
+   * support.
+   */
   async #prepareVolume(
     task: Task,
     project: ProjectMount,
@@ -208,7 +222,10 @@ export class ProjectMounts {
     return replaced;
   }
 
-  /** Creates the volume if the node lacks it. Returns undefined if there is nothing to do that the engine does not. */
+  /**
+   * Creates the volume if the node lacks it. Returns undefined if the task does not mount the volume, or if swarmd
+   * cannot access the volume and has nothing to write there.
+   */
   async #volumeOf(project: ProjectMount, spec: ContainerSpec): Promise<EngineVolume | undefined> {
     const mounts = mountsOf(project, spec);
     const { engine } = this.#options;
@@ -232,7 +249,7 @@ const failed = ({ path }: Pick<ProjectMount, 'path'>, why: string, cause?: Error
 const explained = (project: Pick<ProjectMount, 'path'>, error: unknown): unknown =>
   error instanceof Error && 'syscall' in error ? failed(project, error.message, error) : error;
 
-/** Names the mount in a failure of the file system. */
+/** Runs `work` for each project mount, and names the mount in file system errors. */
 async function eachOf(spec: ContainerSpec, work: (project: ProjectMount, at: number) => Promise<void>): Promise<void> {
   for (const [at, project] of spec.project_mounts.entries()) {
     await work(project, at).catch((error: unknown) => {

@@ -1,6 +1,7 @@
 /**
- * Reads and writes below a folder in which containers may write at the same time. A path is resolved name by name
- * through open folders, and never through a symbolic link. Node.js has no openat(2), so /proc/self/fd stands in for it.
+ * Reads and writes below a folder in which containers may write at the same time. A path is resolved component by
+ * component through open folder handles, and never through a symbolic link. Node.js has no openat(2), so /proc/self/fd
+ * is used instead.
  */
 import { createHash } from 'node:crypto';
 import { constants, type Stats } from 'node:fs';
@@ -19,7 +20,7 @@ import type { Found } from '../../model/project/merge.js';
 
 const { O_RDONLY, O_WRONLY, O_CREAT, O_EXCL, O_DIRECTORY, O_NOFOLLOW, O_NONBLOCK } = constants;
 const AS_FOLDER = O_RDONLY | O_DIRECTORY | O_NOFOLLOW;
-/** A task may have put a pipe in the place of a file, which would block. */
+/** Non-blocking, since a task may have replaced a file with a named pipe. */
 const TO_READ = O_RDONLY | O_NOFOLLOW | O_NONBLOCK;
 const EXECUTABLE = 0o111;
 const DRAFT = '.swarm-draft';
@@ -31,15 +32,15 @@ export interface Owner {
 
 interface PutOptions {
   content?: AsyncIterable<Buffer> | Buffer[];
-  /** Default: that of the entry that it replaces, or else that of its folder. */
+  /** Default: the owner of the replaced entry, or else the owner of the parent folder. */
   owner?: Owner;
-  /** Resolves only when the disk has it. */
+  /** Resolve only after the entry is flushed to disk. */
   flush?: boolean;
-  /** Of a file's last change. Default: the present. */
+  /** The file's modification time. Default: now. */
   time?: Millis;
 }
 
-/** For a path that does not exist, or has a file or a link in the place of a folder. */
+/** Ignores the errors for a path that does not exist, or that has a file or a link in place of a folder. */
 function unlessAbsent(error: NodeJS.ErrnoException): undefined {
   if (error.code === 'ENOENT' || error.code === 'ENOTDIR' || error.code === 'ELOOP') return undefined;
   throw error;
@@ -47,9 +48,9 @@ function unlessAbsent(error: NodeJS.ErrnoException): undefined {
 
 const inside = ({ fd }: fs.FileHandle, name: string): string => `/proc/self/fd/${fd}/${name}`;
 
-/** For one caller at a time. Throws the errors of the file system. */
+/** Not safe for concurrent callers. Throws the errors of the file system. */
 export class SafeTree {
-  /** The open folders from the top to the one that was used last. */
+  /** The open folders, from the root down to the most recently used folder. */
   readonly #chain: { path: string; handle: fs.FileHandle }[];
 
   static async with<Result>(top: string, use: (tree: SafeTree) => Promise<Result>): Promise<Result> {
@@ -69,18 +70,20 @@ export class SafeTree {
       .then((place) => fs.lstat(place))
       .catch(unlessAbsent);
   }
-  /** Yields all that is below the folder, each folder before its content. `descends`: false for one level only. */
+  /**
+   * Yields everything below the folder, each folder before its content. Without `isRecursive`, yields only one level.
+   */
   async *walk(folder = '', descends = true): AsyncGenerator<{ path: string; stats: Stats | undefined }> {
     const names = await this.#folder(folder)
       .then((handle) => fs.readdir(inside(handle, '.')))
       .catch(unlessAbsent);
     for (const path of (names ?? []).map((name) => childOf(folder, name))) {
-      const stats = await this.stat(path); // undefined: it is gone, or its name is no UTF-8
+      const stats = await this.stat(path); // undefined: gone, or the name is not UTF-8
       yield { path, stats };
       if (descends && stats?.isDirectory()) yield* this.walk(path);
     }
   }
-  /** `sizes`: a file of any other size is not read, and gets no hash. */
+  /** Describes the entry at `path`. A file is hashed only if its size is in `sizes`. */
   async read(path: string, sizes: readonly number[]): Promise<Found | undefined> {
     const stats = await this.stat(path);
     if (!stats) return undefined;
@@ -106,7 +109,7 @@ export class SafeTree {
     };
   }
 
-  /** Creates or replaces an entry. A reader sees the old file or the new one. */
+  /** Creates or replaces an entry. A reader sees either the old file or the new file. */
   async put(path: string, entry: Entry, { content = [], owner, flush = false, time }: PutOptions = {}): Promise<void> {
     const folder = await this.#folder(parentOf(path));
     const place = inside(folder, nameOf(path) || '.');
@@ -137,14 +140,17 @@ export class SafeTree {
     if (draft !== place) await fs.rename(draft, place);
     if (flush) await folder.sync();
   }
-  /** Changes a file itself, so that its mounts and hard links see the change. Replaces a program, which may be running. */
+  /**
+   * Rewrites a file in place, so that its mounts and hard links see the change. An executable is replaced instead,
+   * since it may be running.
+   */
   async overwrite(path: string, entry: FileEntry, { content, time }: { content: Buffer; time: Millis }): Promise<void> {
     const present = await this.stat(path);
     const isRewritable = present?.isFile() && ((present.mode | entry.mode) & EXECUTABLE) === 0;
     if (!isRewritable) return this.put(path, entry, { content: [content], time, flush: true });
     const file = await fs.open(await this.#placeOf(path), O_WRONLY | O_NOFOLLOW | O_NONBLOCK);
     try {
-      // A task may have put a device there meanwhile, for which this fails before any write.
+      // Truncate first: if a task has meanwhile put a device there, this fails before any write.
       await file.truncate(content.length);
       await file.writeFile(content);
       await file.chmod(entry.mode);
@@ -157,7 +163,7 @@ export class SafeTree {
   async touch(path: string, time: Millis): Promise<void> {
     await fs.lutimes(await this.#placeOf(path), time / 1000, time / 1000).catch(unlessAbsent);
   }
-  /** Leaves a folder that is not empty. */
+  /** Removes an entry, unless it is a folder that is not empty. */
   async remove(path: string): Promise<void> {
     const stats = await this.stat(path);
     if (!stats) return;
@@ -174,7 +180,7 @@ export class SafeTree {
   async chown(path: string, { uid, gid }: Owner): Promise<void> {
     await fs.lchown(await this.#placeOf(path), uid, gid);
   }
-  /** Gives the entry a second name outside the tree. That of a symbolic link is a symbolic link. */
+  /** Creates a hard link to the entry outside the tree. A symbolic link is linked itself, not followed. */
   async link(path: string, to: string): Promise<void> {
     await fs.link(await this.#placeOf(path), to);
   }

@@ -1,6 +1,7 @@
 /**
- * What the project has put into a volume. The record is a file beside the volume's folder, where no container sees it.
- * It counts only for the folder that it was written for. Moves and backups take it along.
+ * Reads and writes a volume's seed record, which lists the project files that were written into the volume. The record
+ * is a file beside the volume's data folder, where no container sees it. It is valid only for the data folder that it
+ * was written for. Moves and backups take it along.
  */
 import { readFileSync, statSync } from 'node:fs';
 import { open, rename, writeFile } from 'node:fs/promises';
@@ -15,15 +16,21 @@ import type { MergeInput, MergeStep, Provenance } from '../../model/project/merg
 const FILE = 'swarm-seed';
 
 export interface SeedRecord extends Provenance, Pick<MergeInput, 'replaced'> {
-  /** Of the fileset that was merged last. "": the first fill is not complete, so no task has run yet. */
+  /**
+   * The digest of the fileset (version of the files) that was merged last. "" means that the first fill is not
+   * complete, so no task has run yet.
+   */
   digest: string;
-  /** That merge had no conflicts, so `base` is the manifest of its fileset. */
+  /** Whether the last merge had no conflicts, so that `base` is the manifest of its fileset. */
   isSettled: boolean;
-  /** A task has written to the volume, or it had data before. */
+  /** Whether a task has written to the volume, or the volume had data before. */
   isWritten: boolean;
-  /** The time that the files of that merge have got. */
+  /** The modification time that the last merge gave to its files. */
   time?: Millis;
-  /** Steps that `base` lacks: all of a merge that has begun, and afterwards the conflicts, which a user may resolve. */
+  /**
+   * Merge steps that `base` does not include yet: all steps while a merge runs, and afterwards the conflicts, which a
+   * user may resolve.
+   */
   pending?: MergeStep[];
 }
 
@@ -33,12 +40,16 @@ interface Stored extends Omit<SeedRecord, 'base' | 'taskPaths'> {
   manifest: string;
 }
 
-/** A move and a restore put another folder in its place, which exists beside it before that. */
+/**
+ * Identifies the volume's data folder. A move or a restore replaces it with a folder that existed at the same time, and
+ * so has a different inode.
+ */
 const identityOf = (volume: EngineVolume): string => String(statSync(volume.Mountpoint, { bigint: true }).ino);
 
+/** Returns the path of a file beside the volume's data folder, where containers cannot see it. */
 export const besideData = (volume: EngineVolume, name: string): string => join(dirname(volume.Mountpoint), name);
 
-/** Whether swarmd sees the volume's folder, which it does not from inside a container. */
+/** Whether swarmd can access the volume's folder. It cannot if it runs inside a container. */
 export const isReachable = (volume: EngineVolume): boolean =>
   !hasDriver(volume) &&
   basename(volume.Mountpoint) === '_data' &&
@@ -60,7 +71,7 @@ export function readSeed(volume: EngineVolume): SeedRecord | undefined {
       ? { ...rest, base: parseManifest(manifest), taskPaths: new Set(taskPaths) }
       : undefined;
   } catch {
-    return undefined; // without a record, all that the volume has counts as written by tasks
+    return undefined; // all content then counts as written by tasks
   }
 }
 
@@ -72,7 +83,7 @@ export function exportSeed(volume: EngineVolume): MovedSeed | undefined {
   return { digest, manifest: manifestText(base), isSettled, taskPaths: [...taskPaths], pending };
 }
 
-/** Gives a volume that was moved here or restored its record. */
+/** Writes the record of a volume that was moved to this node or restored. */
 export const importSeed = async (
   volume: EngineVolume,
   { digest, manifest, isSettled, taskPaths, pending = [] }: MovedSeed,
@@ -86,7 +97,7 @@ export const importSeed = async (
     pending: pending.filter(({ path }) => isRelativePath(path)),
   });
 
-/** Resolves when the disk has it. */
+/** Resolves when the record is on disk. */
 export async function writeSeed(volume: EngineVolume, { base, taskPaths, ...rest }: SeedRecord): Promise<void> {
   const stored: Stored = {
     ...rest,

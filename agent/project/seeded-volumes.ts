@@ -1,7 +1,11 @@
 /**
- * The volumes that hold writable files and folders of projects.
+ * Manages seeded volumes: the volumes behind a project's writable mounts. Such a volume is filled with the project's
+ * files at first. Later versions of the files are merged in without overwriting what tasks have written
+ * (model/project/merge.ts).
  *
- * Owns: their seed records. Writes: the project's files, by model/project/merge.ts; a mark, once a task has written.
+ * Owns: each volume's seed record, which lists the project files in it.
+ * Writes: the project's files, and the volume's mark (an id that identifies this copy of its data) once a task has
+ * written to it.
  */
 import { flush, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import type { Clock, Millis } from '../../lib/clock.js';
@@ -25,33 +29,33 @@ const EMPTY: Manifest = new Map([['', { kind: 'folder', mode: 0o755 }]]);
 
 /** The files that a volume should have. */
 export interface Seed {
-  /** "": none. */
+  /** The digest of the fileset, or "" if there are no files. */
   digest: string;
-  /** It has only empty folders and the like. */
+  /** Whether this version has no real files, only empty folders and the like. */
   isData: boolean;
-  /** As in FolderVersion. */
+  /** Whether the managers have no earlier version of the folder, so that a deletion could not be undone. */
   isFirst: boolean;
-  /** The time for its files. Undefined: the present. */
+  /** The modification time for the files. Undefined means now. */
   time: Millis | undefined;
   read<Result>(use: (fileset: Fileset) => Promise<Result> | Result): Promise<Result>;
 }
 
 interface MergeOptions {
-  /** Asked for the first fill only. Undefined: no task starts, so only a change of the version is merged. */
+  /** Called only for the first fill. Undefined if no task is starting. Then only a changed version is merged. */
   ownerOf?: () => Promise<Owner>;
-  /** The paths that running tasks mount by themselves. */
+  /** The paths in the volume that running tasks mount individually, as subpaths. */
   mounted?: ReadonlySet<string>;
 }
 
-/** What the next start will put into a volume. */
+/** What the next task start will put into a volume. */
 interface Next {
   manifest: Manifest;
-  /** It has no files yet. */
+  /** Whether the volume has no files yet. */
   isFirst: boolean;
 }
 
 function isDue({ digest, isData, isFirst }: Seed, record: SeedRecord | undefined): boolean {
-  // Only the rollback of a folder's first files merges a version without any.
+  // A version without files is merged only to roll back a folder's first files.
   if (digest === '' || (isData && (isFirst || !hasFiles(record?.base ?? EMPTY)))) return false;
   return !(record?.digest === digest && record.isSettled);
 }
@@ -69,8 +73,8 @@ export class SeededVolumes {
   }
 
   /**
-   * Gets the files, and reserves a volume without any for its first fill. So `prepare` may put there what a container
-   * needs to be created, which would otherwise count as data.
+   * Downloads the files, and reserves an empty volume for its first fill. After that, `prepare` can add what the
+   * creation of a container needs, which would otherwise count as data.
    */
   reserve(volume: EngineVolume, seed: Seed, prepare?: (tree: SafeTree, next: Next) => Promise<void>): Promise<void> {
     return this.#exclusively(volume, async (tree, record) => {
@@ -82,22 +86,24 @@ export class SeededVolumes {
     });
   }
 
-  /** Brings the project's files into the volume. */
+  /** Fills the volume with the project's files, or merges a new version of them. */
   merge(volume: EngineVolume, seed: Seed, { ownerOf, mounted }: MergeOptions): Promise<void> {
     return this.#exclusively(volume, async (tree, record) => {
       const { digest } = seed;
       if (record?.digest === '') return ownerOf && this.#fill(volume, tree, seed, await ownerOf());
       if (!isDue(seed, record) || (!ownerOf && record?.digest === digest)) return;
       await seed.read(async (fileset) => {
-        // The data has come by a copy, or from a backup without a record.
+        // The data came from a volume copy, or from a backup without a record. Leave it unchanged, and adopt the
+        // manifest as its base.
         if (!record)
           return writeSeed(volume, { ...UNFILLED, digest, base: fileset.manifest, isWritten: true, isSettled: true });
         const { steps, conflicts, ...provenance } = await mergeInto(tree, record, fileset.manifest, seed.isFirst);
-        // Caches compare times, so a changed file must never get an earlier one.
+        // Caches compare modification times, so a changed file must never get an earlier time.
         const time = seed.time !== undefined && seed.time > (record.time ?? 0) ? seed.time : this.#clock.now();
         await writeSeed(volume, { ...record, digest: UNFINISHED, pending: steps });
         await applySteps(tree, fileset, steps, { time, mounted });
-        // A replica on another node may be filled anew. The times of a folder with data may mean something.
+        // Give all files the same time as in a replica that is filled anew on another node. Leave a volume with data
+        // alone, since its times may matter.
         if (!record.isWritten) await retime(tree, provenance.base, record.time, time);
         const pending = conflicts.flatMap(({ path }): MergeStep[] => {
           const entry = fileset.manifest.get(path);
@@ -118,8 +124,8 @@ export class SeededVolumes {
     });
   }
   /**
-   * Gives a volume that root owns to a user who wants to write there, as long as nobody has. Otherwise it would matter
-   * which of its services starts first.
+   * Gives a root-owned volume to a non-root user that wants to write to it, as long as it holds no data. Otherwise the
+   * owner would depend on which of its services starts first.
    */
   offer(volume: EngineVolume, owner: Owner, root: Owner): Promise<void> {
     return this.#exclusively(volume, async (tree, record) => {
@@ -139,8 +145,9 @@ export class SeededVolumes {
   }
 
   /**
-   * Returns whether the volume has more than the project's files, or undefined if it has no record. The first write marks
-   * it, so that a survey finds it even if no task reports it. `stamps` makes the next look quick.
+   * Returns whether the volume holds more than the project's files, or undefined if it has no record. At the first
+   * write, the volume gets a mark, so that the managers' survey of volumes finds it even if no task reports it.
+   * `stamps` is a cache that speeds up the next check.
    */
   isWritten(volume: EngineVolume, stamps?: Map<string, string>): Promise<boolean | undefined> {
     if (!readSeed(volume)) return Promise.resolve(undefined);
@@ -193,9 +200,9 @@ export class SeededVolumes {
 }
 
 const UNFILLED: SeedRecord = { digest: '', base: EMPTY, taskPaths: new Set(), isWritten: false, isSettled: false };
-/** In the place of a digest, for a volume that began empty. */
+/** Used in place of a digest, for a volume that began empty. */
 const NO_FILES = 'none';
-/** In the place of a digest, while a merge changes the files. */
+/** Used in place of a digest, while a merge is changing the files. */
 const UNFINISHED = 'unfinished';
 
 async function chownAll(tree: SafeTree, owner: Owner): Promise<void> {
@@ -224,7 +231,7 @@ async function previewOf(
     );
     return { conflicts, deletions: deletions.length > 0 && (await holdsData(tree, record)) ? deletions.sort() : [] };
   }
-  // The next task takes the volume as it is.
+  // Without a record, the next task uses the volume unchanged, so files that it lacks are reported as deleted.
   const lacking = steps.filter((step) => step.do === 'put' && isLeaf(step.entry));
   return { conflicts: [...conflicts, ...lacking.map(({ path }) => ({ path, cause: 'deleted' as const }))] };
 }

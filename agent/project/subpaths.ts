@@ -1,7 +1,8 @@
 /**
- * Mounts of one file or folder within a project's volume. Engines before API 1.45 have no such mounts, and get a bind
- * mount instead. A task could turn its source into a symbolic link to a path of the host, so a file is mounted by a hard
- * link that no container can reach. A folder can only be checked just before the start.
+ * Mounts a single file or folder (a subpath) of a project's volume. Engines before API 1.45 do not support subpaths, so
+ * they get a bind mount instead. A task could replace the bind mount's source with a symbolic link to a path on the
+ * host, so a file is mounted through a hard link that no container can reach. A folder can only be checked just before
+ * the start.
  */
 import { createHash } from 'node:crypto';
 import { lstat, mkdir, rename, rm, writeFile } from 'node:fs/promises';
@@ -22,7 +23,7 @@ export const subpathOf = ({ volume_options }: Mount): string => volume_options?.
 const linkOf = (volume: EngineVolume, subpath: string): string =>
   besideData(volume, `swarm-links/${createHash('sha256').update(subpath).digest('hex')}`);
 
-/** Makes the folder and those above it, as an engine does for the source of a bind mount. */
+/** Creates the folder and its parents, as an engine does for the source of a bind mount. */
 export async function ensureFolder(tree: SafeTree, path: string): Promise<void> {
   if (path === '' || (await tree.stat(path))) return;
   await ensureFolder(tree, parentOf(path));
@@ -34,7 +35,7 @@ export async function ensureFile(tree: SafeTree, path: string): Promise<void> {
   if (!(await tree.stat(path))) await tree.put(path, { kind: 'file', mode: 0o644, size: 0, hash: '', isBinary: false });
 }
 
-/** Returns the bind mount that stands in for the mount. */
+/** Returns the bind mount that replaces a subpath mount. */
 export async function asBindMount(mount: Mount, volume: EngineVolume, isFile: boolean): Promise<Mount> {
   const source = isFile ? linkOf(volume, subpathOf(mount)) : join(volume.Mountpoint, subpathOf(mount));
   if (isFile) {
@@ -44,7 +45,7 @@ export async function asBindMount(mount: Mount, volume: EngineVolume, isFile: bo
   return makeMount({ type: 'bind', source, target: mount.target, read_only: mount.read_only });
 }
 
-/** Returns a mount that only keeps `docker volume prune` from taking the volume for an unused one. */
+/** Returns a mount whose only purpose is to keep `docker volume prune` from treating the volume as unused. */
 export const holderOf = ({ source, volume_options }: Mount): Mount =>
   makeMount({
     type: 'volume',
@@ -54,7 +55,10 @@ export const holderOf = ({ source, volume_options }: Mount): Mount =>
     volume_options: { ...volume_options, subpath: '' },
   });
 
-/** Points the source of the bind mount to what the volume has now. Returns false if that is neither a file nor a folder. */
+/**
+ * Points the bind mount's source to what the volume now has at `subpath`. Returns false if that is neither a file nor a
+ * folder.
+ */
 export async function pinSource(
   tree: SafeTree,
   volume: EngineVolume,
@@ -68,6 +72,6 @@ export async function pinSource(
   await tree.link(subpath, draft);
   const isFile = (await lstat(draft)).isFile();
   if (isFile) await rename(draft, source);
-  await rm(draft, { force: true }); // a rename leaves both names of one file
+  await rm(draft, { force: true }); // renaming onto the same inode keeps both names
   return isFile;
 }

@@ -1,3 +1,6 @@
+/**
+ * Writes a project's files into a folder. A fileset is the packed content of one mounted file or folder of the project.
+ */
 import { buffer } from 'node:stream/consumers';
 import type { Millis } from '../../lib/clock.js';
 import type { Fileset } from '../../model/project/fileset.js';
@@ -15,7 +18,7 @@ export async function unpack(
   for await (const { path, entry, content } of files) await tree.put(path, entry, { owner, content, time });
 }
 
-/** Each step is on the disk before the next. `mounted`: the paths that running tasks mount by themselves. */
+/** Each step is flushed to disk before the next. `mounted` has the paths that running tasks mount individually. */
 export async function applySteps(
   tree: SafeTree,
   { files }: Fileset,
@@ -32,13 +35,13 @@ export async function applySteps(
   if (wanted.size === 0) return;
   for await (const { path, entry, content } of files) {
     if (!wanted.has(path)) continue;
-    // A container keeps the file that it has mounted, and would write to a deleted one.
+    // Rewrite a mounted file in place. If it were replaced, the container would keep writing to the deleted file.
     if (mounted?.has(path)) await tree.overwrite(path, entry, { content: await buffer(content), time });
     else await tree.put(path, entry, { content, time, flush: true });
   }
 }
 
-/** Gives the files that still have the time of the last merge that of this one. */
+/** Sets the modification time `time` on the files that still have the time of the previous merge. */
 export async function retime(tree: SafeTree, base: Manifest, before: Millis | undefined, time: Millis): Promise<void> {
   for (const [path, { kind }] of base) {
     const stats = kind === 'file' ? await tree.stat(path) : undefined;

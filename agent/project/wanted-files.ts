@@ -1,6 +1,7 @@
 /**
- * Knows which files the managers want for this node's project mounts, and brings a change to the volumes of running
- * tasks. After a failed release, no task starts that could do so.
+ * Tracks which version of each project folder the managers want on this node, and merges a changed version into the
+ * volumes of running tasks. A merge normally happens when a task starts, but after a failed release no task starts that
+ * could restore the earlier files.
  */
 import { parseTime, type Cancel, type Clock } from '../../lib/clock.js';
 import { messageOf } from '../../lib/errors.js';
@@ -36,7 +37,7 @@ const NONE: ProjectVersions = { folders: [], copies: [] };
 
 export class WantedFiles {
   readonly #options: Options;
-  /** By their ids. */
+  /** By task id. */
   readonly #running = new Map<string, Task>();
   readonly #mutex = new Mutex();
   #versions = NONE;
@@ -46,13 +47,16 @@ export class WantedFiles {
     this.#options = options;
   }
 
-  /** Resolves when running tasks have the files, or a retry is planned. Never fails. */
+  /**
+   * Applies the versions in an assignment message. Resolves when running tasks have the files, or a retry is scheduled.
+   * Never rejects.
+   */
   async assign({ kind, project_versions: versions }: Pick<Assignments, 'kind' | 'project_versions'>): Promise<void> {
     if (!versions && kind !== 'full') return;
     this.#versions = versions ?? NONE;
     await this.#update();
   }
-  /** Idempotent. The version may have changed while the task started. */
+  /** Idempotent. Also reconciles, since the desired version may have changed while the task started. */
   async running(task: Task): Promise<void> {
     if (this.#running.has(task.id) || folderMountsOf(task.spec).length === 0) return;
     this.#running.set(task.id, task);
@@ -67,7 +71,10 @@ export class WantedFiles {
     this.#cancelRetry?.();
   }
 
-  /** A task gets its own version for a copy, and for a folder of which the managers name none. */
+  /**
+   * Returns the files that a mount should have. A task gets the version from its own spec for a read-only copy, and for
+   * a folder for which the managers name no version.
+   */
   seedOf(task: Task, mount: ProjectMount): Seed {
     const { cache, folderOf } = this.#options;
     const folder = this.#folderFor(mount);
@@ -84,13 +91,13 @@ export class WantedFiles {
     };
   }
 
-  /** Returns the paths in the volume that running tasks mount by themselves. */
+  /** Returns the subpaths of the volume that running tasks mount. */
   mountedIn(volume: string): Set<string> {
     const mounts = [...this.#running.values()].flatMap(({ spec }) => spec.container_spec.mounts);
     return new Set(mounts.filter(({ source }) => source === volume).map(subpathOf));
   }
 
-  /** Of two stacks that share a folder, the one that has changed it last decides. */
+  /** If two stacks share a folder, the stack that changed it last wins. */
   #folderFor({ volume }: ProjectMount): ProjectVersions['folders'][number] | undefined {
     const named = this.#versions.folders.filter(({ version }) => version?.volume === volume);
     return named.sort((a, b) => (b.version?.since ?? '').localeCompare(a.version?.since ?? ''))[0];
@@ -113,7 +120,7 @@ export class WantedFiles {
   async #merge(task: Task, mount: ProjectMount): Promise<void> {
     const { engine, volumes } = this.#options;
     const volume = await engine.named(mount.volume);
-    // Once its tasks have ended, a move or a backup may rely on it to stay as it is.
+    // Leave the volume alone once its tasks have terminated, since a move or a backup may rely on it staying unchanged.
     const isUsed = [...this.#running.values()].some(({ spec }) => folderMountOf({ task_template: spec }, mount.volume));
     if (!volume || !isReachable(volume) || !isUsed || !this.#folderFor(mount)?.is_due) return;
     await volumes.merge(volume, this.seedOf(task, mount), { mounted: this.mountedIn(mount.volume) });

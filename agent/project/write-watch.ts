@@ -1,3 +1,7 @@
+/**
+ * Detects a task's first write to a volume that holds only project files. Until then, the volume can be recreated on
+ * any node. From then on it holds data, so the managers keep the task with that volume.
+ */
 import { must } from '../../lib/assert.js';
 import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
 import type { Clock } from '../../lib/clock.js';
@@ -7,7 +11,7 @@ import type { Log } from '../../lib/log.js';
 import { mayBeReproducible } from '../../model/project/mounts.js';
 import type { Task } from '../../proto/types.js';
 
-/** A large folder is looked at less often, so that this takes no more than a hundredth of the time. */
+/** A large folder is checked less often, so that checking takes no more than a hundredth of the time. */
 const PAUSE_FACTOR = 100;
 
 interface Deps {
@@ -16,7 +20,7 @@ interface Deps {
   log: Log;
 }
 
-/** Notices the first write of a task to the project's files. Managers keep the task with that volume from then on. */
+/** Polls the volumes of one task, and calls `onWritten` when more of them have been written to. */
 export class WriteWatch {
   readonly #deps: Deps;
   readonly #onWritten: (names: string[]) => void;
@@ -40,7 +44,7 @@ export class WriteWatch {
     void this.#worker.stop();
   }
 
-  /** A failure is left to the next look, or to a survey. */
+  /** Only logs a failure. The next check, or the managers' survey of volumes, finds the write later. */
   async look(task: Task): Promise<void> {
     if (!this.#isOpen(task)) return;
     try {

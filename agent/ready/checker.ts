@@ -1,7 +1,8 @@
 /**
  * Repeats the readiness check of one running container, one check at a time.
  *
- * Owns: the verdict (readiness.ts). Never: reports or stops anything. The task's runner does, by task/step.ts.
+ * Owns: the current readiness, which readiness.ts computes. Never: reports a status or stops anything. The task's
+ * runner does that, as task/step.ts decides.
  */
 import { nanosToMillis, pause, type Clock, type Millis } from '../../lib/clock.js';
 import { inTime } from '../../lib/within.js';
@@ -14,9 +15,9 @@ import type { Container } from '../engine/engine.js';
 import type { RuntimeMonitor } from '../engine/runtime-monitor.js';
 import { answered, readinessOf, READY, type ProbeResult, type Readiness, type Verdict } from './readiness.js';
 
-/** What is checked. */
+/** The container to probe, and how to probe it. */
 export interface Target {
-  /** With all its settings. */
+  /** The check, with all defaults filled in. */
   check: ReadyCheck;
   containerId: string;
   /** Where this host reaches the container. */
@@ -24,20 +25,20 @@ export interface Target {
 }
 
 /**
- * Makes one check. It fails as soon as the signal is aborted, since its time is up. Resolves to undefined if the check
- * says nothing about the task, because the engine is away. Never rejects.
+ * Runs one check. The check fails as soon as the signal is aborted, since that means a timeout. Resolves to undefined
+ * if the engine is unavailable, since the check then says nothing about the task. Never rejects.
  */
 export type Probe = (signal: AbortSignal) => Promise<ProbeResult | undefined>;
 
-/** The ways in which a host looks at its containers. None of them rejects. */
+/** The ways in which a host can probe its containers. No method rejects. */
 export interface Probes {
-  /** `redact`: for what the container answers or prints. */
+  /** `redact` is applied to the container's response or output. */
   check(target: Target, redact?: TextRedactor): Probe;
   /** Whether a TCP connection is accepted before the signal is aborted. */
   accepts(to: HostPort, signal: AbortSignal): Promise<boolean>;
   /** The listening TCP sockets in the network namespace of a process, as far as this host can see them. */
   listeners(pid: number): Promise<HostPort[]>;
-  /** The incoming TCP connections there that wait for their program. */
+  /** The incoming TCP connections in the network namespace of a process that are still waiting for their program. */
   listQueuedConnections(pid: number): Promise<QueuedConnection[]>;
 }
 
@@ -48,8 +49,8 @@ export interface CheckerDeps {
 }
 
 /**
- * An update waits for each task's first success. So until then, the pause between checks is a share of the time that
- * the start has taken, within bounds.
+ * An update waits for each task's first successful check. So until then, the delay between checks is a share of the
+ * time since the start, within bounds.
  */
 const STARTING = { share: 0.1, least: 100, most: 1_000 };
 const startingPause = (elapsed: Millis): Millis =>
@@ -75,7 +76,7 @@ export class Checker {
   get target(): Target | undefined {
     return this.#target;
   }
-  /** Begins to check a running container, if its task has a check. Later calls do nothing. */
+  /** Starts checking a running container, if its task has a readiness check. Later calls do nothing. */
   begin(
     { spec, ports, route_ports }: Task,
     status: TaskStatus,
@@ -88,7 +89,7 @@ export class Checker {
     this.#target = { check, containerId: container.id, addresses };
     this.#running = this.#run(this.#target, this.#readiness, status.state !== 'running');
   }
-  /** Ends the checks for good, and keeps the verdict. Resolves when no check is under way. */
+  /** Stops the checks permanently, and keeps the last status. Resolves when no check is running. */
   end(): Promise<void> {
     this.#stop.abort();
     return this.#running;
@@ -116,7 +117,7 @@ export class Checker {
       await pause(clock, Math.min(interval, sooner), signal);
     }
   }
-  /** A command that the runtime could not run must not cost the task its traffic. */
+  /** A check command that failed because the container runtime stalled must not take the task out of service. */
   async #hasRuntimeStalled(since: Millis): Promise<boolean> {
     const { runtime, clock } = this.#deps;
     return runtime !== undefined && !(await runtime.hasBeenResponsiveFor(clock.monotonic() - since));

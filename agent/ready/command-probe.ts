@@ -8,7 +8,7 @@ import { interruptCommand } from '../exec/interrupt.js';
 import type { Probe, Target } from './checker.js';
 import type { ProbeResult } from './readiness.js';
 
-/** A command that is late is killed. If it survives that, no other starts beside it. */
+/** A command that times out is killed. If it survives that, no further command is started while it runs. */
 export function commandProbe(deps: ExecDeps, { check: { command, timeout }, containerId }: Target): Probe {
   const late = { how: `its command has not ended within ${formatDuration(timeout)}`, said: '' };
   let stillRuns: (() => Promise<boolean>) | undefined;

@@ -1,8 +1,10 @@
 /**
- * Follows a starting container until its health check passes for the first time. Until then, the engine's verdict is
- * not the last word: the task may have extra time, and an old engine applies no start interval.
+ * Tracks a starting container until its health check passes for the first time. Until then, the agent may override the
+ * health that the engine reports: the task may have extra start time, and an old engine applies no start interval, so
+ * the agent runs the check itself.
  *
- * Owns: the health that counts. Never: reports or stops anything. The task's runner does, by task/step.ts.
+ * Owns: the container's effective health. Never: reports a status or stops anything. The task's runner does that, as
+ * task/step.ts decides.
  */
 import { millisToNanos, nanosToMillis, pause, type Millis, type Nanos } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
@@ -15,7 +17,7 @@ import { untilListening } from './listening.js';
 
 type Phase =
   | { is: 'starting' }
-  /** Its engine has called it unhealthy, and goes on checking. `since`: monotonic. */
+  /** The engine has reported the container unhealthy, but the task has extra start time left. `since` is monotonic. */
   | { is: 'overrunning'; since: Millis }
   | { is: 'overdue' }
   | { is: 'passed'; overrun: Nanos };
@@ -28,7 +30,7 @@ export class FirstHealth {
   #probing: Promise<void> | undefined;
   #cancelTimer = (): void => undefined;
 
-  /** `status`: the task's last one. After a restart of the daemon, a starting task gets its full time again. */
+  /** `status` is the task's last status. After a restart of the daemon, a starting task gets its full time again. */
   constructor(deps: CheckerDeps, status: TaskStatus, onChange: () => void) {
     this.#deps = deps;
     this.#onChange = onChange;
@@ -39,11 +41,11 @@ export class FirstHealth {
   get hasPassed(): boolean {
     return this.#phase.is === 'passed';
   }
-  /** How much of its extra time the task has needed. */
+  /** How much of its extra start time the task needed. */
   get overrun(): Nanos {
     return this.#phase.is === 'passed' ? this.#phase.overrun : 0;
   }
-  /** Returns the container with the health that counts. */
+  /** Returns the container with its effective health in place of the engine's. */
   judged(container: Container): Container {
     const { is } = this.#phase;
     if (is === 'passed' && container.health === 'starting') return { ...container, health: 'healthy' };
@@ -60,7 +62,7 @@ export class FirstHealth {
     if (health === 'unhealthy') return this.#overrun(nanosToMillis(task.extra_start_time));
     if (check?.startInterval === 0 && check.startPeriod > 0) this.#probing ??= this.#probe(task, container, check);
   }
-  /** Ends all waits and checks for good. Resolves when no check is under way. */
+  /** Stops all timers and checks permanently. Resolves when no check is running. */
   async end(): Promise<void> {
     this.#stop.abort();
     this.#cancelTimer();
@@ -83,7 +85,7 @@ export class FirstHealth {
       this.#onChange();
     });
   }
-  /** Runs the check during the start period, as newer engines do. Only a success counts. */
+  /** Runs the health check during the start period, as newer engines do. Failures are ignored. */
   async #probe(task: Task, { id, pid }: Container, { command, timeout, startPeriod }: ContainerCheck): Promise<void> {
     const { probes, clock } = this.#deps;
     const { signal } = this.#stop;
@@ -94,7 +96,7 @@ export class FirstHealth {
     const probe = probes.check({ check: makeReadyCheck({ command, timeout }), containerId: id, addresses: [] });
     const limit = { ms: nanosToMillis(timeout), late: () => new Error('the check is late'), signal };
     const isWanted = (): boolean => this.#phase.is === 'starting' && !signal.aborted;
-    // Checks that no user has asked for wait for the program.
+    // Unless the user has set a start interval, wait until the program listens, since an early check can do harm.
     const patience = { ms: limits.listener_wait_ms, signal };
     const listening =
       written > 0 ? Promise.resolve() : inTime(clock, patience, (late) => untilListening(this.#deps, task, pid, late));

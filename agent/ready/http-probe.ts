@@ -1,4 +1,7 @@
-/** Asks a task for a path. The request comes from this host, so the image needs no program for it. */
+/**
+ * Checks a task's readiness with an HTTP GET request. The request comes from this host, so the image needs no HTTP
+ * client.
+ */
 import { get, type IncomingMessage } from 'node:http';
 import { cut } from '../../lib/cut.js';
 import { messageOf } from '../../lib/errors.js';
@@ -12,7 +15,7 @@ import type { ProbeResult } from './readiness.js';
 export const httpProbe =
   ({ check: { path, port, timeout }, addresses }: Target, redact: TextRedactor): Probe =>
   async (signal) => {
-    // Everybody who may list tasks reads the failure, and the path may have a token in it.
+    // Leave out the path: it may contain a token, and everybody who may list tasks can read the failure.
     const asked = `GET on port ${port}`;
     let said = 'the task has no address';
     // A program may listen on only one of its addresses, such as that of its host name.
@@ -28,12 +31,13 @@ export const httpProbe =
   };
 
 function request(to: { host: string; port: number; path: string; signal: AbortSignal }): Promise<IncomingMessage> {
-  // Frameworks that refuse unknown host names usually know this one. A new connection shows that the task accepts any.
+  // Frameworks that reject unknown host names usually accept localhost. Each check opens a new connection, to show that
+  // the task still accepts connections.
   const headers = { Host: `localhost:${to.port}`, 'User-Agent': 'swarm-ready' };
   return new Promise((resolve, reject) => get({ ...to, headers, agent: false }, resolve).on('error', reject));
 }
 
-/** Enough for the usual answer, so that the task seldom sees its client go away. */
+/** Enough for a typical response, so that the task seldom sees its client disconnect early. */
 const BODY_BYTES_MAX = 16 * 1024;
 
 async function judge(
@@ -49,7 +53,7 @@ async function judge(
   if (status >= 300 && status < 400) return { how, said: 'redirects are not followed' };
   const isPage = headers['content-type']?.includes('html') ?? body.trimStart().startsWith('<');
   if (isPage) return { how, said: '' };
-  // Many frameworks repeat a path that they do not know.
+  // Hide the path, since many frameworks echo a path that they do not know.
   const text = path === '/' ? redact(body) : redact(body).replaceAll(path, HIDDEN);
   return { how, said: cut(text.replace(/[\s\p{Cc}]+/gu, ' ').trim(), limits.ready_said_bytes_max) };
 }

@@ -1,7 +1,8 @@
 /**
- * Tells when a program has had its chance to start. A health check before that can do harm: RabbitMQ's creates a file
- * that the server then cannot read, and that of a database passes on the temporary server which fills an empty volume.
- * Such servers listen only on a Unix socket or on the loopback interface.
+ * Waits until a container's program listens for connections from other containers. A health check before that can do
+ * harm: RabbitMQ's check creates a file that the server then cannot read, and a database's check passes against the
+ * temporary server that initializes an empty volume. Such temporary servers listen only on a Unix socket or on the
+ * loopback interface.
  */
 import { pause } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
@@ -9,7 +10,7 @@ import type { Task } from '../../proto/types.js';
 import type { CheckerDeps } from './checker.js';
 import { openPorts, portPause } from './ports.js';
 
-/** Resolves when the program takes TCP connections from other containers, or when aborted. */
+/** Resolves when the program accepts TCP connections from other containers, or when aborted. */
 export function untilListening(deps: CheckerDeps, task: Task, pid: number, signal: AbortSignal): Promise<void> {
   return task.route_ports.length > 0 ? untilRoutedPort(deps, task, signal) : untilAnyPort(deps, task, pid, signal);
 }

@@ -1,7 +1,10 @@
 /**
- * Waits for the routed ports of a new task that has no check. A port that has accepted once is not tried again.
+ * Waits until the routed ports of a new task accept connections, if the task has neither a health check nor a readiness
+ * check. Routed ports are the ports to which the reverse proxy sends requests. A port that has accepted once is not
+ * probed again.
  *
- * Owns: the `PortWait`. Never: stops a task. Nobody has asked for this check, and the start may be a long migration.
+ * Owns: the `PortWaitStatus`. Never: stops a task, since no user has asked for this check, and the start may be a long
+ * migration.
  */
 import { pause, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
@@ -12,9 +15,9 @@ import type { CheckerDeps } from './checker.js';
 import { openPorts, portPause, whyClosed } from './ports.js';
 
 export interface PortWait {
-  /** `unknown`: the first probe is under way. `over`: the task may run. */
+  /** `unknown`: the first probe is still running. `over`: the wait is over, and the task may be reported as running. */
   is: 'unknown' | 'waiting' | 'overdue' | 'over';
-  /** Names a port that is still closed. "" if there is none, or the task has only just started. */
+  /** A message about a port that is still closed. "" if there is none, or the task has only just started. */
   why: string;
 }
 
@@ -28,7 +31,7 @@ export class PortWatch {
   #wait = NO_WAIT;
   #running: Promise<void> | undefined;
 
-  /** `task` returns the latest one, since routes come and go without a restart. */
+  /** `getTask` returns the latest version of the task, since routes can change without a restart. */
   constructor(deps: CheckerDeps, task: () => Task, onChange: () => void) {
     this.#deps = deps;
     this.#task = task;
@@ -38,14 +41,14 @@ export class PortWatch {
   get wait(): PortWait {
     return this.#wait;
   }
-  /** Begins to probe a running container, if its task needs that. Later calls do nothing. */
+  /** Starts probing a running container, if its task needs that. Later calls do nothing. */
   begin(status: TaskStatus, { health, pid }: Container): void {
     const { checks_ports, spec } = this.#task();
     if (this.#running || !checks_ports || spec.ready || health !== 'none') return;
     this.#wait = waitOf(status);
     if (!isSettled(this.#wait)) this.#running = this.#run(pid);
   }
-  /** Ends the probes for good. Resolves when none is under way. */
+  /** Stops the probes permanently. Resolves when no probe is running. */
   async end(): Promise<void> {
     this.#stop.abort();
     await this.#running;
@@ -56,7 +59,7 @@ export class PortWatch {
     const { signal } = this.#stop;
     const began = clock.monotonic();
     const age = (): Millis => clock.monotonic() - began;
-    /** The age at which each port has accepted. */
+    /** For each open port: the container's age when the port first accepted a connection. */
     const opened = new Map<number, Millis>();
     const closed = (): number[] => this.#task().route_ports.filter((port) => !opened.has(port));
     let explainedAt = 0;

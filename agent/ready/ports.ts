@@ -1,4 +1,7 @@
-/** Which of a task's routed ports accept connections, and why the others do not. */
+/**
+ * Probes which of a task's routed ports accept connections, and explains why the others do not. Routed ports are the
+ * ports to which the reverse proxy sends requests.
+ */
 import type { Millis } from '../../lib/clock.js';
 import { addressPart, isEveryAddress } from '../../lib/ip.js';
 import { limits } from '../../lib/limits.js';
@@ -7,7 +10,10 @@ import type { HostPort } from '../../proto/rpc/address.js';
 import type { Task } from '../../proto/types.js';
 import type { CheckerDeps } from './checker.js';
 
-/** Returns those of `ports` that accept a connection where the proxies connect: in the ingress network. */
+/**
+ * Returns the `ports` that accept a connection on the task's address in the ingress network, which is where the proxies
+ * connect.
+ */
 export async function openPorts(
   { probes, clock }: CheckerDeps,
   { networks }: Task,
@@ -23,7 +29,10 @@ export async function openPorts(
   return ports.filter((_, at) => answers[at]);
 }
 
-/** Returns the pause before the next look at a container of this age. Requests may be waiting for a young one. */
+/**
+ * Returns the delay before the next probe of a container of this age. A young container is probed more often, since
+ * requests may be waiting for it.
+ */
 export const portPause = (age: Millis): Millis => Math.min(Math.max(age / 300, 100), 2_000);
 
 const PORTS_NAMED_MAX = 5;

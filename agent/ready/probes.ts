@@ -1,4 +1,7 @@
-/** The readiness checks of a real host. Their code is loaded when the first task needs it. */
+/**
+ * The probes with which a real host checks its containers. The code for readiness checks is loaded when the first task
+ * needs it.
+ */
 import { EngineClient } from '../../engine/client.js';
 import type { Clock } from '../../lib/clock.js';
 import { keepText, type TextRedactor } from '../../model/variables/redact.js';

@@ -1,9 +1,11 @@
 /**
- * Runs the checks of a new task a few times beside the regular ones. Those at its start let it serve before its
- * engine's first health check. The one at the end of its trial lets a deploy end before its update's watch does.
+ * Runs "quick checks": a few extra runs of a new task's checks, ahead of their regular interval. The checks at the
+ * start let the task serve before the engine's first health check. The check at the end of the task's trial (its first
+ * seconds of running) lets a deploy finish before the update's monitor period is over.
  *
- * Owns: the `QuickFacts` in the task's status.
- * Never: fails or withdraws a task, or counts toward `retries`. After a failure, everybody waits for the regular checks.
+ * Owns: the `QuickCheckStatus` fields of the task's status.
+ * Never: fails a task, takes its traffic away, or counts toward `retries`. After a failure, only the regular checks
+ * count.
  */
 import { millisToNanos, nanosToMillis, parseTime, pause, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
@@ -17,18 +19,22 @@ import type { CheckerDeps, Target } from './checker.js';
 import { untilListening } from './listening.js';
 
 export interface QuickDeps extends CheckerDeps {
-  /** Shared by all tasks of the node. */
+  /** Limits the number of concurrent checks. Shared by all tasks of the node. */
   checkGate: Gate;
 }
 
+/**
+ * `unconfirmed`: the task runs because a quick check has passed, and the engine has not reported it healthy yet.
+ * `head_start`: how long that lasted.
+ */
 export type QuickFacts = Pick<TaskStatus, 'unconfirmed' | 'head_start' | 'passed_quick_checks'>;
 
 /**
- * The pauses between the checks at a start. They are few, since a program may limit the rate of its health path, and
- * cover most of the time for which the proxy holds requests.
+ * The delays between the checks at a task's start. There are few checks, since a program may rate-limit its health
+ * endpoint. Together they cover most of the time for which the proxy holds requests.
  */
 const PAUSES: readonly Millis[] = [1_000, 2_000, 5_000, 12_000, 25_000];
-/** A check that hangs gives up its place in the node's gate after this time. */
+/** A check that hangs releases its slot in the node's concurrency limiter after this time. */
 const GATE_MS: Millis = 3_000;
 
 export class QuickChecks {
@@ -37,19 +43,22 @@ export class QuickChecks {
   /** Aborted when the task's health no longer depends on these checks. */
   readonly #starting = new AbortController();
   readonly #stop = new AbortController();
-  /** The last resort, since a killed check that loops can leave orphans: see exec/interrupt.ts. */
+  /**
+   * Kills a running check. A last resort, since killing a check that loops can leave orphan processes
+   * (exec/interrupt.ts).
+   */
   readonly #kill = new AbortController();
   #facts: QuickFacts;
-  /** The checks for the end of the trial. Undefined until `begin`. */
+  /** The checks to run at the end of the trial. Undefined until `start`. */
   #targets: Target[] | undefined;
   /** Whether a quick check has passed, and the regular health check has not yet. */
   #isAhead: boolean;
-  /** When the task began to run. Monotonic. */
+  /** When the task began to run, on the monotonic clock. */
   #runsSince: Millis | undefined;
   #probing: Promise<unknown> | undefined;
   #running = Promise.resolve();
 
-  /** `status`: the task's last one. A task that ran before a restart of the daemon gets no further quick check. */
+  /** `status` is the task's last status. A task that ran before a restart of the daemon gets no further quick check. */
   constructor(deps: QuickDeps, status: TaskStatus, onChange: () => void) {
     const { unconfirmed, head_start, passed_quick_checks } = status;
     this.#deps = deps;
@@ -63,12 +72,14 @@ export class QuickChecks {
   get facts(): QuickFacts {
     return this.#facts;
   }
-  /** Returns the container with the health that counts. */
+  /** Returns the container as healthy if a quick check has passed while the engine still reports it as starting. */
   judged(container: Container): Container {
     return container.health === 'starting' && this.#isAhead ? { ...container, health: 'healthy' } : container;
   }
 
-  /** Begins to check a running container, as far as the leader has asked for that. Later calls do nothing. */
+  /**
+   * Starts checking a running container, if the leader has enabled quick checks for the task. Later calls do nothing.
+   */
   begin(task: Task, { id, pid, health, check }: Container, ready: Target | undefined): void {
     if (task.quick_checks === 'never' || this.#targets || this.#runsSince !== undefined) return;
     if (health !== 'none' && !check) return;
@@ -95,7 +106,7 @@ export class QuickChecks {
     const targets = this.#targets;
     if (targets?.length) this.#running = this.#running.then(() => this.#checkTrial(targets));
   }
-  /** Ends the checks for good, and keeps the facts. */
+  /** Stops the checks permanently, and keeps the last status. */
   async end(): Promise<void> {
     this.#starting.abort();
     this.#stop.abort();
@@ -122,7 +133,7 @@ export class QuickChecks {
     this.#facts = { ...this.#facts, passed_quick_checks: true };
     this.#onChange();
   }
-  /** Makes one check, unless the signal is aborted before its turn. */
+  /** Runs one check, and returns whether it has passed. Skips the check if the signal is aborted while it is queued. */
   async #passes(target: Target, signal: AbortSignal): Promise<boolean> {
     const { probes, clock, checkGate } = this.#deps;
     const limit = { ms: nanosToMillis(target.check.timeout), signal: this.#kill.signal };

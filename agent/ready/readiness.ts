@@ -1,6 +1,6 @@
 /**
- * Turns the answers of a task's readiness check into a verdict. A pure state machine. Each change of the verdict is
- * stored by the managers and sent to all nodes, so it changes seldom, whatever the answers are.
+ * Turns the results of a task's readiness check into its readiness. A pure state machine. Each change of the readiness
+ * is stored by the managers and sent to all nodes, so changes are damped, however much the results flap.
  */
 import { nanosToMillis, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
@@ -9,7 +9,7 @@ import type { ReadyCheck, TaskStatus } from '../../proto/types.js';
 import { taskReason } from '../../model/reasons.js';
 import { runsReady } from '../../model/task/readiness.js';
 
-/** How one check has failed. `said`: what the task has answered or printed, which may differ each time. */
+/** How one check has failed. `output` is what the task responded or printed, which may differ each time. */
 export interface Failure {
   how: string;
   said: string;
@@ -18,23 +18,23 @@ export type ProbeResult = 'passed' | Failure;
 
 export interface Verdict {
   isReady: boolean;
-  /** Why it is not ready, for its status. "" if it is, or has only just started. */
+  /** Why the task is not ready, for its status. "" if it is ready, or has only just started. */
   why: string;
-  /** Set if it has not been ready for its whole start period: the last answer. */
+  /** Set if the task has not been ready for its whole start period. Describes the last failure. */
   overdue: string | undefined;
 }
 
-/** The verdict on a task without a check. */
+/** The readiness of a task that has no check. */
 export const READY: Verdict = { isReady: true, why: '', overdue: undefined };
 
 export interface Readiness extends Verdict {
   /** When `isReady` last changed, or the checks began. Monotonic, like all times here. */
   since: Millis;
-  /** Failures in a row while it is ready. */
+  /** Consecutive failures while the task is ready. */
   failures: number;
-  /** How long it stays out after `since`, even if it passes. */
+  /** How long the task stays unready after `since`, even if its check passes. */
   rest: Millis;
-  /** The kind of failure that `why` tells, and since when. */
+  /** The failure that `why` describes, and when it was first reported. */
   told: { how: string; at: Millis };
 }
 
@@ -45,7 +45,7 @@ export function readinessOf(status: TaskStatus, now: Millis): Readiness {
   return { isReady, why, overdue: undefined, since: now, failures: 0, rest: 0, told: { how: '', at: now } };
 }
 
-/** `check`: with all its settings. */
+/** Returns the state after one more result. `check` must have all defaults filled in. */
 export function answered(before: Readiness, answer: ProbeResult, check: ReadyCheck, now: Millis): Readiness {
   if (answer !== 'passed') return (before.isReady ? failedWhileIn : failedWhileOut)(before, answer, check, now);
   if (before.isReady) return { ...before, failures: 0 };
@@ -55,7 +55,7 @@ export function answered(before: Readiness, answer: ProbeResult, check: ReadyChe
 function failedWhileIn(before: Readiness, failure: Failure, { retries }: ReadyCheck, now: Millis): Readiness {
   const failures = before.failures + 1;
   if (failures < retries) return { ...before, failures };
-  // A task that drops out again and again stays out for longer each time.
+  // A task that flaps stays unready for longer each time.
   const { ready_rest_ms_min: least, ready_rest_ms_max: most } = limits;
   const rest = now - before.since > 2 * most ? least : Math.min(Math.max(2 * before.rest, least), most);
   return { ...before, ...telling(failure, now), isReady: false, since: now, rest };

@@ -1,4 +1,4 @@
-/** Looks at a container's TCP ports from its host, so the image needs no program for that. */
+/** Inspects a container's TCP ports from its host, so the image needs no tools for that. */
 import { readFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import type { HostPort } from '../../proto/rpc/address.js';

@@ -1,4 +1,8 @@
-/** Serves the calls of model/volume/calls/. */
+/**
+ * Serves the RPC calls that managers make to this node, which model/volume/calls/ defines. A request is one line of
+ * JSON, followed by optional upload bytes. The response is a stream of JSON lines: heartbeats, progress, download
+ * chunks, and finally the result or an error.
+ */
 import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Readable } from 'node:stream';
@@ -12,11 +16,11 @@ import type { CallLine, CallName, CallProgress, RequestOf, ResultOf } from '../.
 export interface CallContext {
   /** Aborted when the manager no longer waits. */
   signal: AbortSignal;
-  /** Can be called at any rate. */
+  /** Reports progress to the manager. Throttled, so it can be called at any rate. */
   progress: (progress: CallProgress) => void;
-  /** The body after the request's line. */
+  /** The rest of the request body, after its first line. */
   upload: Readable;
-  /** Sends bytes to the manager. Resolves when it can take more. */
+  /** Sends bytes to the manager. Resolves when more may be sent. */
   download: (piece: Buffer) => Promise<void>;
 }
 
@@ -65,7 +69,7 @@ export class CallServer {
     };
     response.writeHead(200, { 'Content-Type': 'application/x-ndjson' });
     beat();
-    // Only managers reach this server, so a request has the form of its call.
+    // Only managers can reach this server, so the request is trusted to match its call's type.
     const handle = this.#handlers[name] as (request: unknown, context: CallContext) => Promise<object>;
     await handle(request, { signal: gone.signal, progress, upload, download })
       .then(

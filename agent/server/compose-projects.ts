@@ -1,4 +1,7 @@
-/** Tells managers what Docker Compose has on this node's engine, so that a plan can warn of it. Changes nothing. */
+/**
+ * Reports the Docker Compose projects on this node's engine to the managers, so that a deploy's plan can warn about
+ * them. Changes nothing.
+ */
 import type { EngineVolume } from '../../engine/archives/volume-folder.js';
 import type { EngineClient } from '../../engine/client.js';
 import { ownKindOf, type ListedContainer } from '../../engine/own-containers.js';
@@ -10,7 +13,10 @@ const PROJECT = 'com.docker.compose.project';
 const FOLDER = 'com.docker.compose.project.working_dir';
 const SERVICE = 'com.docker.compose.service';
 const VOLUME = 'com.docker.compose.volume';
-/** Images that Compose has built have the labels of project and service, and pass them on. Only containers get this. */
+/**
+ * Only containers that Compose has created have this label. The project and service labels are not enough, since
+ * containers inherit them from images that Compose has built.
+ */
 const OF_CONTAINER = 'com.docker.compose.config-hash';
 
 interface Listed extends ListedContainer {
@@ -23,7 +29,7 @@ export function composeCalls(engine: Pick<EngineClient, 'get'>): CallHandlers<'c
     'compose-projects': async ({ volumes: asked }) => {
       const [containers, { Volumes }] = await Promise.all([
         engine.get<Listed[]>('/containers/json', { all: true, filters: { label: [PROJECT, OF_CONTAINER] } }),
-        // The engine would wait for its plugins without the filter.
+        // Without the filter, the engine would wait for its volume plugins.
         engine.get<{ Volumes: EngineVolume[] | null }>('/volumes', { filters: { driver: ['local'] } }),
       ]);
       const volumes = Volumes ?? [];

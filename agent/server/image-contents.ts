@@ -1,4 +1,8 @@
-/** Makes the name of a built image stand for its content on this node (model/image/built.ts). */
+/**
+ * Ensures that the name of a built image matches its content on this node. Such a name is derived from the content
+ * (model/image/built.ts), so archives are verified on their way to the engine, and managers can ask for the content
+ * digests of an image.
+ */
 import type { Readable } from 'node:stream';
 import type { EngineClient } from '../../engine/client.js';
 import { readImageArchive } from '../../engine/images/archive.js';
@@ -9,7 +13,9 @@ import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
 import { checkBuiltName } from '../../model/image/built.js';
 
-/** Returns the archive for the engine. It breaks with IMAGE_NOT_AS_NAMED. */
+/**
+ * Returns the archive stream to pass to the engine. The stream fails with IMAGE_NOT_AS_NAMED if a name does not match.
+ */
 export const checkedArchive = (archive: Readable, variants: string | null): Readable =>
   watchedArchive(archive, {
     read: contentReader(),
@@ -24,7 +30,7 @@ export const checkedArchive = (archive: Readable, variants: string | null): Read
 export class ImageContents {
   readonly #engine: Pick<EngineClient, 'stream'>;
   readonly #log: Log;
-  /** By the ids of images, whose content never changes. */
+  /** The content of an image id never changes, so entries stay valid. */
   readonly #known = new Map<string, string[]>();
 
   constructor(engine: Pick<EngineClient, 'stream'>, log: Log) {

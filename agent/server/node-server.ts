@@ -1,6 +1,6 @@
 /**
- * The requests that managers may send to this node's engine: to inspect the containers of its tasks and work in them,
- * to copy images, to free disk space, and to work on volumes. All others are refused.
+ * The HTTP server for the requests that managers may send to this node's engine: to inspect the containers of its tasks
+ * and work in them, to copy images, to free disk space, and to work on volumes. All other requests are refused.
  *
  * Owns: the connections that it serves. Never: serves the swarm's API, or shows a container that belongs to no task.
  */
@@ -30,16 +30,16 @@ import { TASK_LABEL } from '../../engine/labels.js';
 export interface NodeServerOptions {
   engine: EngineProxy;
   volumes: Volumes;
-  /** Default: none. */
+  /** Serves the managers' RPC calls. Default: no calls are served. */
   calls?: CallServer;
-  /** Whether the container is one of this node's tasks. */
+  /** Whether the container belongs to one of this node's tasks. */
   isTasks: (containerId: string) => boolean;
   builtImages: Pick<BuiltImages, 'asked'>;
   clock: Clock;
   log: Log;
 }
 
-/** These only show the containers of tasks. */
+/** The responses for these paths are filtered to the containers of tasks. */
 const LISTS = '/(containers/json|events)';
 /** `{container}` is the full id of a task's container, `{exec}` the id of an exec instance in one. */
 const CALLS: readonly (readonly [methods: string, pattern: string])[] = [
@@ -56,19 +56,24 @@ const CALLS: readonly (readonly [methods: string, pattern: string])[] = [
   ['GET HEAD', '/(_ping|version|info)'],
   ['GET', LISTS],
 ];
-/** Whether the call's connection may switch from HTTP. After that, nothing that they carry is checked. */
+/**
+ * Whether the request's connection may be upgraded from HTTP. After an upgrade, nothing on the connection is checked.
+ */
 const isUpgradable = ({ method, url = '' }: IncomingMessage): boolean =>
   method === 'POST' && /^[^?]*\/(attach|start|port\/\d+)(\?|$)/.test(url);
 const IMAGE = /^\/images\/(.+)\/json$/;
 const VOLUME = /^\/volumes\/([^/]+)\/archive$/;
 
-/** Answers that this node translates, since only it knows which of its engine's bridges stand for which networks. */
+/**
+ * Responses that this node translates, since only it knows which of its engine's bridges stand for which overlay
+ * networks.
+ */
 const SHOWN = [
   [/^\/containers\/json$/, listContainers],
   [/^\/containers\/[^/]+\/json$/, inspectContainer],
 ] as const;
 
-/** Returns the name of the call (calls.ts) that the request makes, or "". */
+/** Returns the name of the RPC call (calls.ts) that the request makes, or "". */
 function callOf({ method, url = '/' }: IncomingMessage): string {
   const { path } = targetOf(url);
   return method === 'POST' && path.startsWith(CALLS_PATH) ? path.slice(CALLS_PATH.length) : '';
@@ -142,7 +147,7 @@ export class NodeServer {
     await show({ engine, overlays: this.#overlays, response, asked, url, query, call: { signal: gone.signal } });
   }
 
-  /** Adds the field `ContentDigests` to the engine's answer about an image. */
+  /** Adds the field `ContentDigests` to the engine's response about an image. */
   #showContent(question: Question): Promise<undefined> {
     return translated(question, async (body) => {
       const image = body as { Id: string; ContentDigests?: string[] | undefined };
@@ -177,7 +182,7 @@ export class NodeServer {
     await engine.upgrade(request, stream, head, await engine.pathOf(url, asked));
   }
 
-  /** Returns the target of a request that is on the list. Throws NOT_FOR_MANAGERS, CONTAINER_NOT_FOUND. */
+  /** Checks that the request is allowed, and returns its parsed URL. Throws NOT_FOR_MANAGERS, CONTAINER_NOT_FOUND. */
   async #checked({ method = '', url = '/' }: IncomingMessage): Promise<Target> {
     const target = targetOf(url);
     const { path, query } = target;

@@ -1,4 +1,4 @@
-/** Connections to a port inside a container, for clients that cannot reach its networks. */
+/** Forwards a connection to a port inside a container, for clients that cannot reach the container's networks. */
 import { connect, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { messageOf, swarmError } from '../../lib/errors.js';
@@ -21,8 +21,8 @@ interface Wanted {
 }
 
 /**
- * Connects the client to the port. After the consent, bytes flow both ways, and each side closes its half separately.
- * Throws PORT_SILENT, CONTAINER_NOT_FOUND.
+ * Connects the client to the port. After the 101 response, bytes flow both ways, and each side closes its half
+ * separately. Throws PORT_SILENT, CONTAINER_NOT_FOUND.
  */
 export async function connectToPort({ engine, container, port, stream, head }: Wanted): Promise<void> {
   const found = await engine.find<Inspected>(`/containers/${container}/json`);
@@ -44,7 +44,8 @@ export async function connectToPort({ engine, container, port, stream, head }: W
 }
 
 /**
- * Returns a container's addresses in all its networks. This host reaches each, since it has an address there itself.
+ * Returns a container's addresses in all its networks. This host can reach each of them, since it has its own address
+ * in each network.
  */
 function addressesOf({ HostConfig: host, NetworkSettings: settings }: Inspected): string[] {
   if (host?.NetworkMode === 'host') return ['127.0.0.1', '::1'];

@@ -1,4 +1,4 @@
-/** Gets the image of a task that is about to move here. */
+/** Pulls the image of a task that is about to move to this node. */
 import type { EngineClient } from '../../engine/client.js';
 import { hasCode, swarmError } from '../../lib/errors.js';
 import { commandToSupply } from '../../model/image/built.js';
@@ -6,7 +6,7 @@ import type { RequestOf } from '../../model/volume/calls/calls.js';
 import { isFixed, isUnanswered, withoutDigest, type ImagePuller } from '../task/images.js';
 import type { CallHandlers } from './calls.js';
 
-/** Succeeds in the cases in which task/create.ts would find an image. */
+/** The call succeeds in the same cases in which creating the task's container would find an image (task/create.ts). */
 export function imageCalls(
   engine: Pick<EngineClient, 'find' | 'post'>,
   puller: ImagePuller,

@@ -1,4 +1,7 @@
-/** Finds the layers of an image that this node's engine has, and removes the partial images that held them. */
+/**
+ * Finds the layers of an image that this node's engine already has, so that a manager can skip them in an upload. Also
+ * removes the partial images that only served to hold such layers.
+ */
 import type { EngineClient } from '../../engine/client.js';
 import type { InspectedImage } from '../../engine/images/answers.js';
 import { removeName, type ImageRemover, type NamedImage } from '../../engine/images/remove.js';
@@ -12,7 +15,7 @@ export function layerCalls(
   engine: Pick<EngineClient, 'find'> & ImageRemover,
   builtImages: Pick<BuiltImages, 'asked'>,
 ): CallHandlers<'image-layers' | 'image-remove-partial'> {
-  /** By the ids of images, whose layers never change. */
+  /** The layers of an image id never change, so entries stay valid. */
   const known = new Map<string, readonly string[]>();
   const layersOf = async (id: string, signal: AbortSignal): Promise<readonly string[]> => {
     const layers =
@@ -37,7 +40,7 @@ export function layerCalls(
         if (present > best.present) best = { present, image };
         if (present === own.length) partial.push(...partialNames);
       }
-      // The manager will leave out these layers, so their image must stay.
+      // The manager will leave out these layers, so their image must not be cleaned up.
       for (const name of images.find(({ Id }) => Id === best.image)?.RepoTags ?? []) await builtImages.asked(name);
       return { ...best, partial };
     },

@@ -1,6 +1,7 @@
 /**
- * This node's end of the connections that managers request. It connects to the manager, and serves what
- * agent/server/node-server.ts permits.
+ * This node's end of tunnels. A tunnel is a connection that the node opens to a manager on request, so that the manager
+ * can send requests without the node needing an open port. This file also creates everything that serves those
+ * requests: the server (node-server.ts), and the components for volumes, images and backups.
  *
  * Never: listens, or connects to anything but a manager of this cluster.
  */
@@ -44,7 +45,7 @@ export interface NodeTunnelsOptions {
   /** Address of the container engine. */
   engine: string;
   guard?: EngineGuard | undefined;
-  /** Whether the container is one of this node's tasks. */
+  /** Whether the container belongs to one of this node's tasks. */
   isTasks: (containerId: string) => boolean;
   host: TaskHost;
   /** Where this node keeps the project files of its tasks, and how it gets them. */
@@ -53,7 +54,10 @@ export interface NodeTunnelsOptions {
   calls?: Partial<CallHandlers>;
   /** Called before a manager learns that its request has removed a volume. */
   onVolumeRemoved?: (() => Promise<void>) | undefined;
-  /** Returns the address at which this host reaches a manager. Its own may have another address for others. */
+  /**
+   * Returns the address at which this host reaches a manager. For the manager on this host, that may differ from the
+   * address that other nodes use.
+   */
   reachedAt: (managerAddr: string) => string;
   clock: Clock;
   random: Random;
@@ -145,7 +149,7 @@ export class NodeTunnels {
       check: (...call) => work.check(...call),
       mark: (...call) => work.mark(...call),
       removeLeft: async () => {
-        void this.keptVolumes.sweep(); // tasks need not wait for it
+        void this.keptVolumes.sweep(); // tasks need not wait for the sweep
         await work.removeLeft();
         await this.#staging.removeLeft();
         await this.#backups.removeLeft();

@@ -1,6 +1,7 @@
 /**
- * Holds a task that the role `deploy` has caused to that role's rules. Managers have checked the request, but they do
- * not know what this engine has, and a task may come by a way that nobody has asked for, such as a rollback.
+ * Enforces the restrictions of the role `deploy` on a "confined" task: a task that a user with that role has caused.
+ * The managers have checked the user's request, but they do not know this engine's volumes, and a task may also arise
+ * without a request, as in a rollback.
  */
 import { swarmError } from '../../lib/errors.js';
 import { forbiddenIn, withDriver } from '../../model/access/confinement.js';
@@ -9,9 +10,9 @@ import { makeServiceSpec } from '../../proto/objects.js';
 import type { Task } from '../../proto/types.js';
 import type { EngineInfo } from '../engine/engine.js';
 
-/** A volume of a task, as the engine has it. */
+/** A volume of a task, as it exists in the engine. */
 export interface InspectedVolume extends MountedVolume {
-  /** Also true for options, and although its mount may name none. */
+  /** Whether the volume has a driver or driver options, even if the task's mount names none. */
   hasDriver: boolean;
 }
 
@@ -31,9 +32,12 @@ export function checkConfined(task: Task, volumes: readonly InspectedVolume[]): 
   if (foreign) throw swarmError('UNCONFINED', { what, ...explainForeignVolume('it', foreign) });
 }
 
-/** These runtimes give a container the GPUs that a variable names, and an image can set that variable. */
+/** These runtimes give a container the GPUs that an environment variable names, and an image can set that variable. */
 const GPU_RUNTIME = /nvidia|amd/i;
 
-/** Returns the runtime for the task's container. "": the engine's default. */
+/**
+ * Returns the runtime for the task's container, or "" for the engine's default. A confined task gets runc instead of a
+ * default GPU runtime.
+ */
 export const runtimeOf = ({ confinement, spec }: Task, { defaultRuntime }: EngineInfo): string =>
   confinement && GPU_RUNTIME.test(defaultRuntime) ? 'runc' : spec.container_spec.runtime;

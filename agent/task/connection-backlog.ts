@@ -1,7 +1,7 @@
 /**
- * Delays the stop of a task until its program has taken the connections that were sent to it. The kernel completes
+ * Delays the stop of a task until its program has picked up the connections that were sent to it. The kernel completes
  * handshakes and queues requests for a program that is busy. When the program then closes its listening socket, the
- * kernel resets all of these, however gracefully the program ends the requests that it has seen.
+ * kernel resets all queued connections, however gracefully the program finishes the requests that it has seen.
  */
 import { nanosToMillis, sleep, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';

@@ -1,6 +1,6 @@
 /**
- * What a runner knows about its task's container, from the engine's events and from the answers to its own calls. A
- * pure state machine: `learn` returns what is known after one more fact, and the other functions are questions.
+ * What a task's runner knows about its container, from the engine's events and from the responses to its own calls. A
+ * pure state machine: `applyWatchEvent` returns the next state, and the other functions are queries.
  */
 import { assertNever } from '../../lib/assert.js';
 import type { Millis } from '../../lib/clock.js';
@@ -9,19 +9,22 @@ import { missedEvents, seenEnded, seenRunning, signalled, WATCHED, type OutsideS
 import type { Observed } from './step.js';
 
 export interface ContainerWatch {
-  /** Undefined until there is a container. It stays after the container's removal. */
+  /** The container's id. Undefined until there is a container, and kept after the container's removal. */
   readonly id: string | undefined;
   readonly observed: Observed;
-  /** A hint came since the present step began. An answer that was already on its way may be older than the hint. */
+  /**
+   * Whether a change was signalled since the current step began. A response that was already in flight may be older
+   * than that change.
+   */
   readonly isStale: boolean;
   /** From the engine's event, in case the container is removed before it can be inspected. */
   readonly exitCode: number | undefined;
-  /** How long the engine took for its last answer about the container. */
+  /** How long the engine took to answer the last inspection of the container. */
   readonly answeredIn: Millis;
-  /** Who sent the next signal that the engine reports. Its events do not say. */
+  /** Who is assumed to have sent the next signal that the engine reports, since its events do not say. */
   readonly nextSignal: 'ours' | 'foreign';
   readonly outsideStop: OutsideStop;
-  /** `permanent`: the engine refuses to change it. */
+  /** `permanent` means that the engine refuses to change the container's restart policy. */
   readonly restartPolicy: 'removable' | 'permanent';
 }
 
@@ -30,7 +33,7 @@ export type Fact =
   | { is: 'hint'; exitCode: number | undefined }
   | { is: 'events-missed' }
   | { is: 'signal'; signal: number | undefined }
-  /** The runner is between two steps, so no answer is on its way. */
+  /** The runner is between two steps, so no response is in flight. */
   | { is: 'between-steps' }
   /** The runner is about to decide the next step of a task that is still assigned. */
   | { is: 'time'; now: Millis; monotonic: Millis }
@@ -46,7 +49,10 @@ export type Fact =
 
 const SIGKILL = 9;
 
-/** `id`: the container that the task had before its runner started, if any. Nobody has watched that one. */
+/**
+ * `id` is the container that the task had before its runner started, if any. Events of that container may have been
+ * missed.
+ */
 export function watchOf(id: string | undefined): ContainerWatch {
   return {
     id,
@@ -67,7 +73,7 @@ export function learn(watch: ContainerWatch, fact: Fact): ContainerWatch {
     case 'events-missed':
       return { ...watch, isStale: true, outsideStop: missedEvents(watch.outsideStop) };
     case 'signal':
-      if (fact.signal === SIGKILL) return watch; // `docker kill`, or the end of a grace period: no stop begins with it
+      if (fact.signal === SIGKILL) return watch; // `docker kill` or a grace timeout: it begins no stop
       if (watch.nextSignal === 'ours') return { ...watch, nextSignal: 'foreign' };
       return { ...watch, outsideStop: signalled(watch.outsideStop) };
     case 'between-steps':
@@ -86,7 +92,7 @@ export function learn(watch: ContainerWatch, fact: Fact): ContainerWatch {
     case 'stop-sent':
       return { ...watch, nextSignal: 'ours' };
     case 'stop-answered': {
-      // If it had already ended, somebody else stopped it, perhaps with `docker restart`.
+      // If the container had already exited, somebody else stopped it, perhaps with `docker restart`.
       const outsideStop = fact.wasRunning ? watch.outsideStop : signalled(watch.outsideStop);
       return { ...watch, observed: 'unknown', nextSignal: 'foreign', outsideStop };
     }
@@ -108,7 +114,7 @@ function seen(watch: ContainerWatch, container: Container): ContainerWatch {
   return { ...watch, id: container.id, observed: container, outsideStop };
 }
 
-/** A container that was removed still counts as ended if an event gave its exit code. */
+/** A container that was removed still counts as exited if an event gave its exit code. */
 function remains({ id, exitCode }: ContainerWatch): Observed {
   if (id === undefined || exitCode === undefined) return 'absent';
   return {
@@ -133,7 +139,7 @@ function remains({ id, exitCode }: ContainerWatch): Observed {
 export const lastSeen = ({ observed }: ContainerWatch): Container | undefined =>
   typeof observed === 'object' ? observed : undefined;
 
-/** Returns the container if it has ended while its engine kept running. */
+/** Returns the container if it exited while its engine kept running. */
 function endedAlone(watch: ContainerWatch): Container | undefined {
   const container = lastSeen(watch);
   return container?.state === 'exited' && !container.endedWithEngine ? container : undefined;
@@ -147,7 +153,10 @@ export const mayRun = (watch: ContainerWatch): boolean =>
 export const hasRemovablePolicy = (watch: ContainerWatch): boolean =>
   lastSeen(watch)?.restarts === true && watch.restartPolicy === 'removable';
 
-/** How much longer somebody else may start the ended container again. 0: its end is certain, or it has not ended. */
+/**
+ * Returns how much longer somebody else may restart the exited container, as with `docker restart`. Returns 0 if its
+ * exit is final, or it has not exited.
+ */
 export function returnsWithin(watch: ContainerWatch, monotonic: Millis): Millis {
   const { outsideStop } = watch;
   return outsideStop.is === 'ended' && endedAlone(watch) ? Math.max(0, outsideStop.returnsUntil - monotonic) : 0;

@@ -3,11 +3,16 @@ import { hasCode, messageOf, swarmError, type SwarmError } from '../../lib/error
 import type { ContainerConfig } from '../engine/engine.js';
 import { makeContainer, type CreateDeps, type Made } from './create.js';
 
-/** Lets one task wait for a copy of its image after a failed pull, for as long as the managers may send one. */
+/**
+ * After a failed pull, lets one task wait for the managers to copy its image from another node, if the task has
+ * `expects_image`.
+ */
 export class CopyWait {
   #awaited: SwarmError | undefined;
 
-  /** Like `makeContainer`, and also throws IMAGE_COPY_AWAITED. */
+  /**
+   * Like `createTaskContainer`, but also throws IMAGE_COPY_AWAITED, so that the task retries until the copy arrives.
+   */
   makeContainer(deps: CreateDeps, config: ContainerConfig): Promise<Made | undefined> {
     if (!deps.expectsImage || deps.spec.never_pull) return makeContainer(deps, config);
     const pull = (image: string, login: string): Promise<void> => this.#pullOnce(deps, image, login);
@@ -15,8 +20,8 @@ export class CopyWait {
   }
 
   /**
-   * Registries lock accounts after many wrong logins. A copy goes before the node's own image with the same tag, which
-   * may be another version.
+   * Pulls only until the first failure, since registries lock accounts after many failed logins. Waiting for a copy is
+   * preferred to the node's own image with the same tag, which may be another version.
    */
   async #pullOnce({ images }: CreateDeps, image: string, login: string): Promise<void> {
     if (this.#awaited) throw this.#awaited;

@@ -1,7 +1,8 @@
 /**
- * Creates a task's container. A digest always means the same image, so the node pulls it only if it does not have it.
- * The image behind a tag may change, so the node pulls it each time, as Docker does. If that fails, or if the registry
- * does not answer (images.ts), it uses the image it has. A copy from another node stands in for a digest.
+ * Creates a task's container, and pulls its image if necessary. A digest always means the same image, so the node pulls
+ * it only if the image is missing. The image behind a tag may change, so the node pulls it each time, as Docker does.
+ * If that fails, or the registry does not answer, the node uses the image that it has. An image that was copied from
+ * another node can replace an image with a digest.
  */
 import { hasCode, SwarmError, swarmError } from '../../lib/errors.js';
 import { copyName } from '../../model/image/pulled.js';
@@ -19,7 +20,7 @@ export interface CreateDeps {
   gate: Gate;
   /** Whether to pull the image, and the credentials for that. */
   spec: Pick<ContainerSpec, 'image' | 'never_pull' | 'pull_options'>;
-  /** See `Task.expects_image`. */
+  /** Whether the managers send a copy of the image if the node cannot pull it. */
   expectsImage?: boolean;
   /** Waits for the work, and returns whether it finished before the task was cancelled. */
   whileWanted: (work: Promise<void>) => Promise<boolean>;
@@ -27,7 +28,7 @@ export interface CreateDeps {
 
 export interface Made {
   container: Container;
-  /** Text for the messages of the states that it reaches: "" or ", with …". */
+  /** A suffix for the task's status messages: "" or ", with …". */
   note: string;
   /** The engine's warnings, or "". */
   warning: string;
@@ -38,7 +39,7 @@ type Pull = Images['pull'];
 /**
  * Returns undefined if the task was cancelled during a pull. Throws the engine's errors, IMAGE_NOT_FOUND with a
  * registry's reason, and NAME_STILL_USED while the engine is still creating the container for an earlier call whose
- * answer was lost.
+ * response was lost.
  */
 export async function makeContainer(deps: CreateDeps, config: ContainerConfig): Promise<Made | undefined> {
   const { images } = deps;
@@ -46,7 +47,7 @@ export async function makeContainer(deps: CreateDeps, config: ContainerConfig): 
     return await makeWith(deps, config, (...of) => images.pullUnlessSilent(...of));
   } catch (error) {
     if (!isSilent(error)) throw error;
-    return makeWith(deps, config, (...of) => images.pull(...of)); // the node has no image to use in the meantime
+    return makeWith(deps, config, (...of) => images.pull(...of)); // no local image, so wait for the pull
   }
 }
 
@@ -78,7 +79,7 @@ const notCopied = (image: string, { expectsImage }: CreateDeps): SwarmError =>
         detail: `the service never pulls it. Copy it to the nodes with "${commandToSupply(image)}"`,
       });
 
-/** Resolves to the reason if the pull failed. That is an error only if the node does not have the image either. */
+/** Resolves to the error if the pull failed. The error matters only if the node does not have the image either. */
 async function pullTag(deps: CreateDeps, image: string, pull: Pull) {
   try {
     return (await deps.whileWanted(pull(image, loginFor(image, deps.spec)))) ? 'pulled' : 'called off';
@@ -105,7 +106,7 @@ async function create({ engine, gate }: CreateDeps, config: ContainerConfig): Pr
   return { container, note: '', warning: warnings.join(' ') };
 }
 
-/** Uses the image itself, or else its copy if the task may. */
+/** Uses the image itself, or else a copy from another node if the task expects one. */
 async function createFromPresent(deps: CreateDeps, config: ContainerConfig): Promise<Made> {
   try {
     return await create(deps, config);
@@ -140,7 +141,7 @@ async function createWithoutRegistry(deps: CreateDeps, config: ContainerConfig, 
 }
 
 /**
- * Finds the container that an earlier call created, if swarmd or the engine ended before the answer arrived. The
+ * Finds the container that an earlier call created, if swarmd or the engine stopped before the response arrived. The
  * container's name contains the task's id.
  */
 async function madeBefore(engine: Engine, name: string): Promise<Container | undefined> {

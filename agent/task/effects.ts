@@ -1,6 +1,6 @@
 /**
- * Carries out the steps of one task that call the engine or change the host, and tells the runner what each call showed
- * about the container. It chooses no step, and leaves errors to the runner.
+ * Executes the "effects" of one task: the steps that call the engine or change the host. It tells the task's runner
+ * what each call revealed about the container. It does not choose steps, and leaves errors to the runner.
  */
 import { assertNever } from '../../lib/assert.js';
 import { nanosToMillis, type Cancel, type Clock, type Millis } from '../../lib/clock.js';
@@ -27,7 +27,7 @@ import type { Wakeup } from './wakeup.js';
 
 export type Effect = Exclude<Step['do'], 'wait' | 'report' | 'withdraw'> | 'remove';
 
-/** A check that fails again causes no event. */
+/** A health check that fails again causes no event, so the container must be polled. */
 const HEALTH_POLL_PERIOD: Millis = 5_000;
 
 export interface EffectDeps extends RemovalHooks {
@@ -41,21 +41,27 @@ export interface EffectDeps extends RemovalHooks {
   log: Log;
 }
 
-/** The runner, as its effects see it. The answers may change during any call to the engine. */
+/** The task's runner, as its effects see it. The results of these methods may change during any call to the engine. */
 export interface Runner {
   task(): Task;
   state(): TaskState;
   watch(): ContainerWatch;
   /** Whether the task should still get a running container. */
   isWanted(): boolean;
-  /** Whether the runner goes on with a task that it knows only from the disk, and so without its secrets. */
+  /**
+   * Whether the task is known only from the agent's disk, and so without its secrets, because no manager has sent it
+   * yet.
+   */
   awaitsManager(): boolean;
   /** The container whose network namespace the task joins. */
   ownerContainerId(): string | undefined;
   learn(fact: Fact): void;
   inspectAgain(): void;
   onCreated(made: Made): void;
-  /** The container holds its volumes, so this stays true. */
+  /**
+   * Reports the task's volumes that have a driver. The container keeps its volumes from being replaced, so the list
+   * stays valid.
+   */
   onDriverVolumes(names: string[]): void;
   lookForWrites(): Promise<void>;
   onReleased(): void;
@@ -81,12 +87,13 @@ export class Effects {
     const id = runner.watch().id ?? containerName(runner.task());
     switch (effect) {
       case 'inspect': {
-        // An earlier version may have started it. A volume's plugin that hangs must not hide the container's end.
+        // An earlier version of the agent may have started the task without reporting its volumes. Not awaited, since a
+        // volume plugin that hangs must not hide the container's exit.
         if (runner.state() === 'running') void this.#lookAtVolumes();
         const asked = clock.monotonic();
         const container = await engine.inspectContainer(id);
         const answeredIn = clock.monotonic() - asked;
-        // The report of its end must name what it has written last, or its successor might start without that.
+        // The terminal status must include the task's last writes, or its successor might start without that data.
         if (container.state === 'exited') await runner.lookForWrites();
         return runner.learn({ is: 'inspected', container: await this.#verifyHealth(container), answeredIn });
       }
@@ -98,7 +105,7 @@ export class Effects {
         if (isTerminal(runner.state())) await this.#disconnect(id);
         const container = lastSeen(runner.watch());
         if (container && runner.state() === 'running') await waitForBacklog(this.#deps, runner.task(), container.pid);
-        const { stop_grace_period: grace } = runner.task(); // undefined: that of the container
+        const { stop_grace_period: grace } = runner.task(); // undefined: use the container's own
         runner.learn({ is: 'stop-sent' });
         const wasRunning = await engine.stopContainer(id, grace === undefined ? undefined : nanosToMillis(grace));
         return runner.learn({ is: 'stop-answered', wasRunning });
@@ -144,7 +151,10 @@ export class Effects {
     if (made.warning !== '') log.warn({ task: task.id }, `the engine warns: ${made.warning}`);
     if (made.note !== '') log.warn({ task: task.id }, `created${made.note}`);
   }
-  /** Returns whether `work` finished before the task was cancelled. After that, it continues in the background. */
+  /**
+   * Returns whether `work` finished before the task was cancelled. If the task is cancelled, `work` continues in the
+   * background.
+   */
   async #whileWanted(work: Promise<void>): Promise<boolean> {
     let done = false;
     const watched = work.then(() => {
@@ -170,7 +180,7 @@ export class Effects {
       await engine.connectNetwork(network, id, endpoint);
     }
     const start = async (): Promise<void> => {
-      if (!runner.isWanted()) return; // it may have been cancelled while others were started
+      if (!runner.isWanted()) return; // it may have been cancelled while queued
       const started = engine.startContainer(id);
       await (runtime?.trackStart(runner.task().spec, started) ?? started);
     };
@@ -178,7 +188,7 @@ export class Effects {
     runner.learn({ is: 'outdated' });
     await preparer.started(runner.task());
   }
-  /** Succeeds once. After an error of the engine, the next inspection tries again. */
+  /** Runs until it has succeeded once. After an error of the engine, the next inspection tries again. */
   async #lookAtVolumes(): Promise<void> {
     if (this.#hasAskedVolumes) return;
     this.#hasAskedVolumes = true;
@@ -192,8 +202,9 @@ export class Effects {
     }
   }
   /**
-   * Only a manager knows whether this node still has the true copy of a volume, and has the content of files that were
-   * lost with the host's memory.
+   * Whether the task must wait for a manager before it starts. Only a manager knows whether this node still has the
+   * authoritative copy of a volume, and only a manager has the secret and config files that were lost with the host's
+   * memory.
    */
   async #needsManager(): Promise<boolean> {
     const task = this.#runner.task();
@@ -203,7 +214,9 @@ export class Effects {
     if (this.#runner.awaitsManager()) await this.#wakeup.next;
   }
 
-  /** Disconnects a container that was started after its task's end: others may have its addresses. */
+  /**
+   * Disconnects a container that was restarted after its task terminated, since other tasks may now have its addresses.
+   */
   async #disconnect(id: string): Promise<void> {
     const { preparer, log } = this.#deps;
     const task = this.#runner.task();

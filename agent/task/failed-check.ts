@@ -4,8 +4,8 @@ import type { FailedCheck } from '../engine/engine.js';
 const SHOWN_BYTES_MAX = 200;
 
 /**
- * Quotes the last line of the output, which usually has the reason. Before it come, for example, the progress of `curl`
- * or a stack trace.
+ * Describes a failed health check. Quotes the last line of its output, which usually has the reason. Earlier lines are,
+ * for example, the progress of `curl` or a stack trace.
  */
 export function describeFailedCheck({ exitCode, output }: FailedCheck): string {
   const lines = output.trim().split(/[\r\n]+/);

@@ -3,10 +3,10 @@ import type { SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
 
-/** Most obstacles pass sooner, and are not worth reporting. */
+/** An error is shown to users only after this long. Most errors go away sooner, and are not worth reporting. */
 const LASTING: Millis = 5_000;
 
-/** How long a task waits for what its container needs. */
+/** By error code: how long a task retries before it fails. Other retryable errors have no limit. */
 const PATIENCE: Partial<Record<SwarmError['code'], Millis>> = {
   ADDRESS_STILL_USED: limits.address_release_ms,
   NAME_STILL_USED: limits.engine_act_ms,
@@ -14,14 +14,17 @@ const PATIENCE: Partial<Record<SwarmError['code'], Millis>> = {
   IMAGE_COPY_AWAITED: limits.image_copy_ms,
 };
 
-/** A temporary error that keeps a task from its next step. It is logged once as a warning, however often it occurs. */
+/**
+ * Tracks the temporary errors that keep a task from its next step. An error is logged once as a warning, however often
+ * it repeats.
+ */
 export class Hindrance {
   readonly #clock: Clock;
   readonly #log: Log;
   readonly #task: string;
   #last = '';
   #since: Millis = 0;
-  /** By the code of the error. */
+  /** When each error code first occurred since the last successful step. */
   readonly #waitsSince = new Map<string, Millis>();
 
   constructor(task: string, { clock, log }: { clock: Clock; log: Log }) {
@@ -30,7 +33,7 @@ export class Hindrance {
     this.#log = log;
   }
 
-  /** Returns true if the error lasts and users should see it. */
+  /** Logs the error. Returns true if it has lasted long enough that users should see it. */
   met(effect: string, err: string): boolean {
     const now = this.#clock.monotonic();
     const isNew = err !== this.#last;
@@ -49,7 +52,7 @@ export class Hindrance {
     this.#waitsSince.set(code, since);
     return now - since > (PATIENCE[code] ?? Infinity);
   }
-  /** A step has succeeded, so the time for `isStuck` starts again. */
+  /** Call this when a step has succeeded. The time for `hasTimedOut` starts again. */
   progressed(): void {
     this.#waitsSince.clear();
   }

@@ -35,9 +35,9 @@ export class Images {
     return this.#pull(image, registryAuth).done;
   }
   /**
-   * Like `pull`, but gives a registry that did not answer last time only one second to start its answer. After that it
-   * throws an error for which `isSilent` is true, while the pull continues. Otherwise each task that replaces one of a
-   * lost node would wait as long as an engine does, up to half a minute.
+   * Like `pull`, but gives a registry that did not answer last time only one second to start its response. After that
+   * it throws an error for which `isPullStillRunning` is true, while the pull continues. Otherwise each task that
+   * replaces a task of a lost node would wait for the engine's own timeout, up to half a minute.
    */
   async pullUnlessSilent(image: string, registryAuth: string): Promise<void> {
     const { done, answered } = this.#pull(image, registryAuth);
@@ -80,10 +80,13 @@ export class Images {
   }
 }
 
-/** Whether it always means the same image, because it has a digest or is an image id. */
+/** Whether the reference always means the same image, because it has a digest or is an image id. */
 export const isFixed = (image: string): boolean => /(^|@)sha\d+:[0-9a-f]+$/.test(image);
 
-/** Returns the `name:tag` of `name:tag@digest`. An image that was loaded from a file has no digest of a registry. */
+/**
+ * Returns the `name:tag` of `name:tag@digest`. An image that was loaded from a file has no registry digest, so only its
+ * tag finds it.
+ */
 export function withoutDigest(image: string): string | undefined {
   return /^(.*:[^/@]+)@/.exec(image)?.[1];
 }
@@ -91,12 +94,12 @@ export function withoutDigest(image: string): string | undefined {
 const SILENT = `its registry has not answered for ${PATIENCE / 1000} s`;
 class PullContinues extends RegistrySilence {}
 
-/** Whether a pull failed because no registry answered, and not because one refused. */
+/** Whether a pull failed because no registry answered, and not because a registry refused. */
 export function isUnanswered(error: unknown): error is SwarmError {
   if (!hasCode(error, 'IMAGE_NOT_FOUND')) return false;
   return (error as SwarmError).cause instanceof RegistrySilence || hasNoAnswer(messageOf(error));
 }
-/** Whether the pull continues and may still find the image: see `pullUnlessSilent`. */
+/** Whether the pull is still running and may yet find the image. See `pullUnlessUnresponsive`. */
 export function isSilent(error: unknown): error is SwarmError {
   return error instanceof Error && error.cause instanceof PullContinues;
 }

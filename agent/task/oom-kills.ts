@@ -6,7 +6,9 @@ import type { Cancel, Clock, Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { Container } from '../engine/engine.js';
 
-/** A container that ends this soon after a kill has ended because of it, as when a shell exits after its child. */
+/**
+ * A container that exits this soon after a kill has exited because of the kill, as when a shell exits after its child.
+ */
 const AFTERMATH: Millis = 3_000;
 /** With cgroup v1, the engine often sends two events for one kill. */
 const DEBOUNCE: Millis = 1_000;
@@ -16,15 +18,15 @@ export class OomKills {
   readonly #clock: Clock;
   readonly #report: (count: number) => void;
   #count: number;
-  /** By the host's clock, as the container's end is. */
+  /** By the host's clock, like the container's exit time. */
   #lastAt: Millis | undefined;
   #hasGap = false;
-  /** Both are monotonic. */
+  /** This time and the next are monotonic. */
   #reportedAt: Millis = -Infinity;
   #countedAt: Millis = -Infinity;
   #cancelReport: Cancel | undefined;
 
-  /** `count`: as reported before. */
+  /** `count` is the number of kills that was reported before. */
   constructor(clock: Clock, count: number, report: (count: number) => void) {
     this.#clock = clock;
     this.#count = count;
@@ -35,7 +37,10 @@ export class OomKills {
     return this.#count;
   }
 
-  /** The report waits for the aftermath, so that a fatal kill is reported once, with the task's end. */
+  /**
+   * Records an OOM event. The report is delayed, so that a fatal kill is reported only once, with the task's terminal
+   * status.
+   */
   heard(): void {
     const clock = this.#clock;
     this.#lastAt = clock.now();
@@ -56,7 +61,7 @@ export class OomKills {
     this.#cancelReport?.();
   }
 
-  /** Returns the container with `oomKilled` set only if a kill has ended it. */
+  /** Returns the container with `oomKilled` set only if an OOM kill caused its exit. */
   judged(container: Container): Container {
     return container.state === 'exited' ? { ...container, oomKilled: this.#hasEnded(container) } : container;
   }

@@ -1,6 +1,6 @@
 /**
- * Whether somebody else may have stopped a task's container, and so may start it again: `docker restart` begins like
- * `docker stop`. A pure state machine, and a part of container-watch.ts.
+ * Tracks whether somebody other than the agent may have stopped a task's container, and so may start it again: `docker
+ * restart` begins like `docker stop`. A pure state machine, and a part of container-watch.ts.
  *
  *     watched ── events were missed ──> unwatched ── seen running ──> watched
  *     watched, unwatched ── a signal from somebody else ──> signalled
@@ -9,20 +9,26 @@
 import type { Millis } from '../../lib/clock.js';
 
 export type OutsideStop =
-  /** Every event arrived, and none was a signal from somebody else. If the container ends, it ends for good. */
+  /** Every event arrived, and none was a signal from somebody else. If the container exits, the exit is final. */
   | { readonly is: 'watched' }
   /** A signal may have been missed. */
   | { readonly is: 'unwatched' }
   /** The container may run on for its grace period, so seeing it run does not end this state. */
   | { readonly is: 'signalled' }
-  /** `returnsUntil` is on the monotonic clock and is set once, so changes of the date do not move it. */
+  /**
+   * The container has exited, but may be restarted until `returnsUntil`. That time is monotonic and set once, so
+   * changes of the date do not move it.
+   */
   | { readonly is: 'ended'; readonly returnsUntil: Millis };
 
 export const WATCHED: OutsideStop = { is: 'watched' };
 
-/** Limit for the pause in a `docker restart`. While an engine starts a container, it answers no request about it. */
+/**
+ * The longest expected gap between the stop and the start of a `docker restart`. The start itself does not count, since
+ * the engine answers no request about a container while starting it.
+ */
 const RETURNS_WITHIN: Millis = 1_000;
-/** A slow engine also starts slowly: this many times its answer time is added, up to the limit below. */
+/** A slow engine also restarts slowly, so this multiple of its response time is added, up to the limit below. */
 const SLOWNESS_FACTOR = 10;
 const SLOWNESS_MOST: Millis = 14_000;
 
@@ -32,9 +38,9 @@ export const seenRunning = (stop: OutsideStop): OutsideStop => (stop.is === 'sig
 
 export interface End {
   monotonic: Millis;
-  /** How long ago the container ended. Negative if the date was set back since. */
+  /** How long ago the container exited. Negative if the date was set back since. */
   ago: Millis;
-  /** How long the engine took for its last answer about the container. */
+  /** How long the engine took to answer the last inspection of the container. */
   answeredIn: Millis;
 }
 

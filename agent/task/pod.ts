@@ -1,7 +1,8 @@
 /**
- * Tasks of this node that share a network namespace (manager/rules/tasks). A member runs only while its owner does, whether or
- * not a manager answers: the engine would leave it in a namespace without interfaces. The owner stops last, so that no
- * member runs without the protection of a VPN client.
+ * Coordinates "pods": tasks on this node that share a network namespace. The "owner" task has the namespace, and
+ * "member" tasks join it. A member runs only while its owner does, whether or not a manager is reachable, since the
+ * engine would leave the member in a namespace without interfaces. The owner stops last, so that no member runs without
+ * the protection of an owner that is a VPN client.
  */
 import { ownerEnded } from '../../model/task/pod.js';
 import { isAtLeast, isTerminal } from '../../model/task/state.js';
@@ -9,18 +10,21 @@ import type { Task } from '../../proto/types.js';
 import type { Container } from '../engine/engine.js';
 import type { Step, TaskView } from './step.js';
 
-/** A task's network namespace. `coming`: its container is not known to run. `ending`: it is about to stop, or has. */
+/**
+ * The state of a task's network namespace. `coming`: its container is not yet known to run. `open`: it runs. `ending`:
+ * it is about to stop, or has stopped.
+ */
 export type Namespace = 'coming' | 'open' | 'ending';
 
-/** A task's runner, as the others of its pod see it. */
+/** A task's runner, as the other tasks of its pod see it. */
 export interface PodTask {
   readonly task: Task;
   readonly namespace: Namespace;
   readonly mayRun: boolean;
-  /** The id of its container, which stays known while `container` must be inspected again. */
+  /** The id of the task's container, which stays known while `container` must be inspected again. */
   readonly knownId: string | undefined;
   readonly container: Container | undefined;
-  /** Makes it decide its next step again. */
+  /** Makes the runner decide its next step again. */
   wake(): void;
 }
 
@@ -47,15 +51,18 @@ export class Pods {
   hasRunningMembers(owner: PodTask): boolean {
     return [...this.#all()].some((other) => joins(other, owner) && other.mayRun);
   }
-  /** Returns where this host reaches the task. Undefined: that is not known at the moment. */
+  /** Returns the addresses at which this host reaches the task, or undefined if they are not known at the moment. */
   addressesOf(one: PodTask): readonly string[] | undefined {
     const { task, container } = this.ownerOf(one) ?? one;
     return task.spec.networks.some(({ target }) => target === 'host') ? ['127.0.0.1'] : container?.addresses;
   }
-  /** Returns the step that the task's owner decides. Undefined: it takes the step that any task would. */
+  /**
+   * Returns the step that the owner's state forces on a member. Returns undefined if the task takes its ordinary next
+   * step.
+   */
   stepOfMember(member: PodTask, view: TaskView): Step | undefined {
     if (member.task.spec.network_owner === '') return undefined;
-    // A manager may send the owner later, or else replaces the member.
+    // Wait for an unknown owner: a manager will either send the owner later, or replace the member.
     return nextOfMember(view, this.ownerOf(member)?.namespace ?? 'coming', ownerEnded(member.task).err);
   }
 }
@@ -64,7 +71,7 @@ function nextOfMember(view: TaskView, namespace: Namespace, err: string): Step |
   const { state, desired, container, reason, isWithdrawn } = view;
   if (container === 'unknown' || view.restarts || isTerminal(state) || isAtLeast(desired, 'shutdown')) return undefined;
   const phase = container === 'absent' ? 'absent' : container.state;
-  // The status keeps the reason, so that the end is no failure even after a restart of the agent.
+  // The status keeps the reason, so that the exit does not count as a failure even after a restart of the agent.
   const isTakenAlong = reason === 'owner_ended';
   if (namespace !== 'ending' && !isTakenAlong) {
     const isToCreate = phase === 'absent' && (state === 'preparing' || state === 'ready');

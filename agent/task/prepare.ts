@@ -1,4 +1,7 @@
-/** Turns an assigned task into its container's configuration: admission, templates, files of secrets and configs. */
+/**
+ * Prepares everything that a task's container needs on this node: admission checks, templates, files of secrets and
+ * configs, networks and volumes. A volume's "mark" is a random id that identifies the authoritative copy of its data.
+ */
 import { linkArchive } from '../../engine/docker-socket.js';
 import { SwarmError } from '../../lib/errors.js';
 import type { DependencyStore } from '../dependencies/store.js';
@@ -30,7 +33,7 @@ import { checkConfined, runtimeOf, type InspectedVolume } from './confine.js';
 export interface PreparerOptions {
   nodeId: string;
   allowed: readonly string[];
-  /** Returns the last known facts of the engine. */
+  /** Returns the engine's last known info. */
   info: () => EngineInfo;
   store: Pick<DependencyStore, 'secret' | 'config'>;
   folder: TaskFiles;
@@ -103,12 +106,12 @@ export class Preparer {
     return containerConfig(expanded, host);
   }
 
-  /** Returns what takes the values that `config` fills in out of a text. */
+  /** Returns a function that redacts the variable values that `buildConfig` fills in from a text. */
   createRedactor(task: Task): TextRedactor {
     return createRedactor(task.spec.container_spec, this.#options.store);
   }
 
-  /** Whether the results of its templates are invalid, and would be for any other task in its place. */
+  /** Whether the task's expanded templates are invalid, and would also be invalid for any task that replaces it. */
   isHopeless(task: Task): boolean {
     try {
       this.#expanded(task);
@@ -121,18 +124,18 @@ export class Preparer {
   }
 
   /**
-   * Writes the task's files again if they have disappeared since the container was created, as when the host was turned
-   * off: they are in memory. `unpack` writes links to the Docker API's socket into a container that mounts Docker's
-   * socket. Throws VOLUME_AWAITED or VOLUME_UNFILLED if a copy to one of its volumes has begun since then, and
-   * DIRECTORY_IN_USE or OLDER_DATA.
+   * Repeats the checks just before the start. Writes the task's files again if they have disappeared since the
+   * container was created: they are in memory, so turning the host off loses them. `unpack` writes links to the Docker
+   * API's socket into a container that mounts Docker's socket. Throws VOLUME_AWAITED or VOLUME_UNFILLED if a copy to
+   * one of the task's volumes has begun since the creation, and DIRECTORY_IN_USE or OLDER_DATA.
    */
   async beforeStart(task: Task, unpack: (archive: Buffer) => Promise<void>): Promise<void> {
     const { dockerApi } = this.#options;
     const expanded = this.#expanded(task);
-    await this.#checkConfined(task); // now the container keeps its volumes from being replaced
+    await this.#checkConfined(task); // again, now that the container keeps its volumes from being replaced
     await this.#checkVolumes(task, expanded);
     await this.#options.checkDirectories?.(task);
-    await this.markVolumes(task); // the agent may have ended right after it created the container
+    await this.markVolumes(task); // the agent may have stopped right after it created the container
     for (const mount of expanded.mounts) await this.#options.driverOptions?.()?.beforeStart(mount, task.id);
     if (!(await this.hasFiles(task))) await this.#write(task, expanded);
     const { links } = dockerSockets(expanded, dockerApi);
@@ -142,24 +145,26 @@ export class Preparer {
   async writeProjectFiles(task: Task, containerId: string): Promise<void> {
     await this.#projectMountsOf(task)?.beforeStart(task, this.#expanded(task), containerId, this.#options.info());
   }
-  /** Gives the volume of a standby to the user of its container. */
+  /** Changes the owner of a database standby's volume to the user of its container. */
   async chownClone(task: Task, containerId: string): Promise<void> {
     await this.#options.chownClone?.(task, containerId, this.#options.info().containerRoot);
   }
-  /** Keeps the project's folders of a running task at their wanted version. Idempotent. */
+  /** Keeps the project folders of a running task at their desired version. Idempotent. */
   followProjectFiles(task: Task): void {
     void this.#projectMountsOf(task)?.wanted.running(task);
   }
-  /** See `TaskStatus.written_volumes`. */
+  /** Returns the task's volumes that began as copies of the project's files, and have since been written to. */
   async writtenVolumes(task: Task): Promise<string[]> {
     return (await this.#projectMountsOf(task)?.written(task)) ?? [];
   }
-  /** Marks the volumes that get their first data from the task. Call this once its container has them. */
+  /**
+   * Marks the volumes that get their first data from the task. Call this once the task's container has been created.
+   */
   async markVolumes({ expected_volumes, volume_marks }: Task): Promise<void> {
     for (const [name, mark] of Object.entries(volume_marks))
       if (!expected_volumes.includes(name)) await this.#options.volumes?.mark(name, mark);
   }
-  /** Returns what the engine has under the names of its volumes. */
+  /** Returns the task's named volumes as they exist in the engine. */
   async inspectVolumes(task: Task): Promise<InspectedVolume[]> {
     const drivers = this.#options.driverOptions?.();
     const { mounts } = task.spec.container_spec;
@@ -170,7 +175,7 @@ export class Preparer {
         found.push({ name: mount.source, source: mounts[at]?.source ?? '', ...(await drivers.inspect(mount.source)) });
     return found;
   }
-  /** Whether the files of its secrets and configs exist, or it needs none. */
+  /** Whether the files of the task's secrets and configs exist, or the task needs none. */
   async hasFiles(task: Task): Promise<boolean> {
     return !needsFiles(task.spec.container_spec) || this.#options.folder.has(task.id);
   }

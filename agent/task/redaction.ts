@@ -3,7 +3,10 @@ import { createRedactingEngine } from '../engine/redacting-engine.js';
 import type { CheckerDeps, Probes } from '../ready/checker.js';
 import type { EffectDeps } from './effects.js';
 
-/** A runner hears of its container only through the engine and the probes. These return no sealed value of the task. */
+/**
+ * Wraps the engine and the probes so that they return none of the task's sealed (secret) variable values. They are the
+ * only ways in which a task's runner gets text from its container.
+ */
 export function addRedaction<Deps extends EffectDeps & CheckerDeps>(deps: Deps, task: Task): Deps {
   if (task.spec.container_spec.variables.length === 0) return deps;
   const redact = deps.preparer.createRedactor(task);

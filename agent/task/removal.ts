@@ -1,4 +1,4 @@
-/** Removes the container of a task, after what outlasts it has been saved. */
+/** Removes a task's container, after saving what outlasts it: its logs and its anonymous volumes. */
 import type { Engine } from '../engine/engine.js';
 import type { TaskLogs } from '../kept-logs/kept-logs.js';
 import type { KeptVolumes } from '../volumes/kept-volumes.js';

@@ -1,10 +1,10 @@
 /**
- * Decides the next single step of a task from its present state, its desired state, and its container. This is a pure
- * function: it is called again after each effect, until it returns `wait`. It follows `Do` in swarmkit's agent/exec,
- * with the container's state as an argument instead of a call.
+ * Decides the next single step of a task from its current state, its desired state, and its container. This is a pure
+ * function: it is called again after each step, until it returns `wait`. It follows `Do` in swarmkit's agent/exec, with
+ * the container's state as an argument instead of a call.
  *
  * A failure before `starting` is `rejected` (this task could not run here). Later it is `failed` (the task ran, or was
- * about to).
+ * about to). To "withdraw" a task is to report that it must get no new connections, before it is stopped.
  */
 import { assertNever } from '../../lib/assert.js';
 import { START_PERIOD_ADVICE } from '../../model/task/never-healthy.js';
@@ -23,41 +23,43 @@ export interface TaskView {
   state: TaskState;
   desired: TaskState;
   container: Observed;
-  /** Why it cannot continue: the engine's refusal, or the reason why it was stopped. "" if there is none. */
+  /**
+   * Why the task cannot continue: the engine's refusal, or the reason why the agent stopped it. "" if there is none.
+   */
   cause: string;
-  /** Text to add to the messages of the states that its container reaches, or "". */
+  /** A suffix for the task's status messages, or "". */
   note: string;
-  /** It needs data from a manager, which has not sent them since the daemon's start. */
+  /** Whether the task needs data, such as secrets, that no manager has sent since the daemon's start. */
   awaitsManager: boolean;
-  /** The files of its secrets and configs may exist. */
+  /** Whether the files of the task's secrets and configs may exist. */
   hasFiles: boolean;
-  /** It was reported as withdrawn, so that it gets no new connections. */
+  /** Whether the task was reported as withdrawn, so that it gets no new connections. */
   isWithdrawn: boolean;
-  /** It was reported as running, but not ready. */
+  /** Whether the task was reported as running, but not ready. */
   isUnready: boolean;
-  /** It was reported as waiting for a routed port. */
+  /** Whether the task was reported as waiting for a routed port (a port to which the reverse proxy sends requests). */
   awaitsPort: boolean;
-  /** What the probes of its routed ports say at present. */
+  /** The current result of probing the task's routed ports. */
   ports: PortWait;
-  /** Its health check has passed at least once. */
+  /** Whether the health check has passed at least once. */
   wasHealthy: boolean;
-  /** What its readiness check says at present. */
+  /** The current result of the readiness check. */
   readiness: Verdict;
-  /** The error in its last status. For a withdrawn task, this is the reason. */
+  /** The error in the task's last status. For a withdrawn task, this is the reason for the withdrawal. */
   err: string;
-  /** The reason code of that status. */
+  /** The reason code of the task's last status. */
   reason: TaskReason | undefined;
-  /** An address that its running container should have, and no longer has. */
+  /** An address that the running container should have, and no longer has. */
   lostAddress: string | undefined;
-  /** Process id of its container when it was last reported as running. 0: unknown. */
+  /** The container's process id when the task was last reported as running. 0 if unknown. */
   pid: number;
-  /** Its container ended after a `docker stop`, or after the first half of a `docker restart`, by someone else. */
+  /** Whether someone else stopped the container just now, which may be the first half of a `docker restart`. */
   mayReturn: boolean;
-  /** Its container ended because its engine or the whole host was stopped. */
+  /** Whether the container exited because its engine or the whole host was stopped. */
   endedWithEngine: boolean;
-  /** The engine itself restarts its container whenever it ends. */
+  /** Whether the engine itself restarts the container whenever it exits. */
   restarts: boolean;
-  /** Name of a container that must end before this one starts, or "". */
+  /** The name of a container that must exit before this task's container starts, or "". */
   obstacle: string;
 }
 
@@ -67,15 +69,15 @@ export type Step =
   /** Also pulls the image if it is missing. */
   | { do: 'create' }
   | { do: 'start' }
-  /** `cause`: the reason to remember if this is a failure. */
+  /** `cause` is the reason to remember if the stop is due to a failure. */
   | { do: 'stop'; cause: string }
-  /** Waits for a moment, in which someone may start the container again. */
+  /** Waits briefly, in case someone is restarting the container. */
   | { do: 'await-return' }
   /** Removes the container's restart policy. */
   | { do: 'forbid-restart' }
-  /** Removes the files of its secrets and configs. */
+  /** Removes the files of the task's secrets and configs. */
   | { do: 'release' }
-  /** `unheard`: the task ended with its engine, and did not fail by itself. */
+  /** Reports a new status. `unheard` means that the task stopped with its engine, and did not fail by itself. */
   | {
       do: 'report';
       state: TaskState;
@@ -86,13 +88,13 @@ export type Step =
       not_ready?: boolean;
       awaits_port?: true;
     }
-  /** Stops new connections to it, although it has not ended for good. */
+  /** Stops new connections to the task, although it has not terminated yet. */
   | { do: 'withdraw'; err: string; reason_code?: TaskReason };
 
-/** Docker's messages. */
+/** The same messages as in Docker. */
 const UNHEALTHY = 'dockerexec: unhealthy container';
 const DESTROYED = 'dockerexec: container destroyed';
-/** Own messages for what Docker does not detect. */
+/** Our own messages, for cases that Docker does not detect. */
 const ENDED = { err: 'its container has ended', reason_code: 'container_ended' } as const;
 const STOPPED = 'its engine or its host was stopped';
 const RESTARTED = 'its container was started again from outside';
@@ -112,7 +114,7 @@ export function nextStep(view: TaskView): Step {
   if (isAtLeast(desired, 'shutdown')) {
     if (isRunning(container)) return { do: 'stop', cause: '' };
     if (view.mayReturn) return { do: 'await-return' };
-    // The error says why its update has failed.
+    // Keep the error, since it explains why the service's update has failed.
     if (view.reason === 'port_overdue')
       return { ...report('shutdown', 'shutdown', view.err), reason_code: view.reason };
     return report('shutdown', 'shutdown');
@@ -127,8 +129,8 @@ export function nextStep(view: TaskView): Step {
     case 'preparing':
       return container === 'absent' ? nextOfMissing(view, 'preparing') : report('ready', `prepared${view.note}`);
     case 'ready':
-      // It never ran, so it can be created again. `docker container prune` removes containers that wait for their
-      // predecessors to end.
+      // The container never ran, so it can be created again. `docker container prune` removes containers that are
+      // waiting for their predecessors to exit.
       if (container === 'absent') return nextOfMissing(view, 'prepared');
       return isAtLeast(desired, 'running') || container.state !== 'created'
         ? report('starting', view.obstacle === '' ? 'starting' : `waits until ${view.obstacle} has ended`)
@@ -172,7 +174,7 @@ function nextOfStarted(view: TaskView, container: Container): Step {
       return view.ports.is === 'over' ? nextOfStarting(view, container) : nextOfPortWait(view);
     case 'exited':
       if (view.endedWithEngine) return { ...ended(container, cause || STOPPED), unheard: true };
-      // Its end is reported only when it is certain. Otherwise a successor would run beside a container that returns.
+      // Report the exit only when it is final. Otherwise a successor would run beside a container that is restarted.
       if (!view.mayReturn) {
         const reason_code = reasonOfEnd(view, container);
         return { ...ended(container, cause), ...(reason_code && { reason_code }) };
@@ -189,7 +191,7 @@ function nextOfPortWait({ ports: { is, why }, awaitsPort, reason, err }: TaskVie
   return { ...report('starting', 'starting', why), reason_code, awaits_port: true };
 }
 
-/** A task runs once it is both healthy and ready. Everybody who waits for a task waits for that state. */
+/** A task is `running` once it is both healthy and ready. Everything that waits for a task waits for that state. */
 function nextOfStarting(
   { readiness: { isReady, why, overdue }, note, reason, err }: TaskView,
   { health }: Container,
@@ -214,8 +216,8 @@ function faultOf({ state, pid, reason, lostAddress, wasHealthy }: TaskView, cont
     const fault = container.failedCheck ? `${UNHEALTHY}: ${describeFailedCheck(container.failedCheck)}` : UNHEALTHY;
     return wasHealthy ? fault : `${fault}. It was never healthy. ${START_PERIOD_ADVICE}`;
   }
-  // What the agent prepared for the first start, and what managers know about the container, is not valid after another
-  // start.
+  // A restart is a fault: what the agent prepared for the first start, and what managers know about the container, is
+  // no longer valid.
   if (state === 'running' && (reason === 'container_ended' || (pid !== 0 && container.pid !== pid))) return RESTARTED;
   return lostAddress === undefined ? undefined : disconnected(lostAddress);
 }
@@ -232,7 +234,7 @@ function ended({ exitCode, error, oomKilled }: Container, cause: string) {
   return report('failed', 'started', `task: non-zero exit (${exitCode})${reason && `: ${reason}`}`);
 }
 
-/** Returns the next step for a task that is no longer assigned. `done`: nothing is left of it. */
+/** Returns the next step for a task that is no longer assigned. `done` means that nothing is left of the task. */
 export function nextRemoval(
   container: Observed,
   hasFiles: boolean,

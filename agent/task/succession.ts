@@ -6,10 +6,13 @@ import type { ContainerSpec, Task } from '../../proto/types.js';
 type Mount = ContainerSpec['mounts'][number];
 
 /**
- * Whether `task` must wait until the container of `earlier` has ended. The task `earlier` is over, but its container
- * may still run. Two versions of one service may overlap, because updates control that: start-first wants both. But
- * nothing else controls a container that was started again after its task's end, or one that still uses the volume of a
- * service which was removed and created again. Nor do restored managers know the server that is being stopped.
+ * Whether `task` must wait until the container of `previous` has exited. The task `previous` is over, but its container
+ * may still run.
+ *
+ * Two versions of one service may overlap, because updates control that, and start-first needs both. But only this
+ * check covers a container that was restarted after its task terminated, or a container that still uses the volume of a
+ * service which was removed and created again. It also covers a database server that is being stopped, which managers
+ * restored from a backup do not know about.
  */
 export function hasToWaitFor(task: Task, earlier: Task, earlierState: Task['status']['state']): boolean {
   if (task.id === earlier.id) return false;
@@ -21,7 +24,7 @@ export function hasToWaitFor(task: Task, earlier: Task, earlierState: Task['stat
   return writtenBy(task).some((source) => used.has(source));
 }
 
-/** Returns the places on this node that it can write to, apart from its own file system. */
+/** Returns the volumes and bind mounts on this node that the task can write to. */
 function writtenBy({ slot, spec }: Task): string[] {
   const isShared = ({ type, source, read_only }: Mount): boolean =>
     (type === 'volume' || type === 'bind') && source !== '' && !read_only;

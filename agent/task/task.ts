@@ -1,9 +1,9 @@
 /**
  * Runs one task on this node. One loop takes one step at a time, so its engine calls never overlap: container-watch.ts
- * has what is known, step.ts decides, and effects.ts acts.
+ * tracks what is known about the container, step.ts decides the next step, and effects.ts executes it.
  *
  * Owns: the task's container, and its status from `assigned` on.
- * Watches: the assigned task (`update`, `remove`), and hints that the container may have changed (`look`).
+ * Watches: the assigned task (`update`, `remove`), and hints that the container may have changed (`refresh`).
  * Writes: the engine, and each new status through `onStatus`.
  * Never: goes back in state, treats an unreachable engine as a failure of the task, or starts a container twice.
  */
@@ -48,9 +48,12 @@ export interface TaskDeps extends EffectDeps, QuickDeps {
   onStatus: (taskId: string, status: TaskStatus) => void;
   /** Called whenever the task has no next step. */
   onWaiting?: () => void;
-  /** Name of a container that must end before this task's starts, or "". May change after any runner's `onFreed`. */
+  /**
+   * Returns the name of a container that must exit before this task's container starts, or "". The result may change
+   * after any runner's `onFreed`.
+   */
   obstacle: (task: Task) => string;
-  /** Called when the container of an ended task no longer runs. */
+  /** Called when the container of a task that is over has stopped running. */
   onFreed: () => void;
   pods: Pods;
   journal?: Pick<WriteJournal, 'noteTask'> | undefined;
@@ -59,13 +62,16 @@ export interface TaskDeps extends EffectDeps, QuickDeps {
 /** What is known about a task when its runner starts. */
 export interface TaskStart {
   task: Task;
-  /** Its last known status. */
+  /** The task's last known status. */
   status: TaskStatus;
-  /** Its container, if the engine has one. */
+  /** The task's container, if the engine has one. */
   containerId: string | undefined;
-  /** Whether a manager has assigned it since the daemon's start. Otherwise it comes from the disk, without secrets. */
+  /**
+   * Whether a manager has assigned the task since the daemon's start. Otherwise the task was loaded from disk, without
+   * its secrets.
+   */
   isConfirmed: boolean;
-  /** Managers wait for its status, even if that has not changed. */
+  /** Whether the managers need the task's status, even if it has not changed. */
   isAwaited: boolean;
 }
 
@@ -90,9 +96,9 @@ export class TaskRunner implements PodTask {
   #assignment: Assignment;
   #status: TaskStatus;
   #watch: ContainerWatch;
-  /** What the steps so far have left for the next one. */
+  /** The state that earlier steps pass on to the next decision. */
   readonly #past: Pick<TaskView, 'cause' | 'note' | 'hasFiles' | 'obstacle'>;
-  /** The manager needs the status again. */
+  /** Whether the status must be sent to the manager again. */
   #isAwaited: boolean;
   #isHalted = false;
   #pullFailure: PullFailure | undefined;
@@ -156,17 +162,20 @@ export class TaskRunner implements PodTask {
     if (this.#assignment === 'unconfirmed') this.#assignment = 'confirmed';
     this.#wakeup.wake();
   }
-  /** The manager lacks the status or has another. Reports it, after an inspection if it may be outdated. */
+  /**
+   * Call this when the manager lacks the status or has a different one. Reports the status, after an inspection if it
+   * may be outdated.
+   */
   retell(): void {
     if (isUncertain(this.#watch)) this.#isAwaited = true;
     else this.#deps.onStatus(this.#task.id, this.#status);
   }
-  /** The container has changed, or may have changed while no events arrived. */
+  /** Makes the runner inspect its container, because the container has changed or may have changed. */
   look(exitCode?: number): void {
     this.#learn({ is: 'hint', exitCode });
     this.#wakeup.wake();
   }
-  /** Like `look`, after a time without events. */
+  /** Like `refresh`, after a period in which events may have been missed. */
   resync(): void {
     this.#learn({ is: 'events-missed' });
     this.#oomKills.missedEvents();
@@ -175,14 +184,17 @@ export class TaskRunner implements PodTask {
   heard({ kind, exitCode, signal }: Pick<EngineEvent, 'kind' | 'exitCode' | 'signal'>): void {
     if (kind === 'oom') return isTerminal(this.#status.state) ? undefined : this.#oomKills.heard();
     if (kind === 'kill') return this.#learn({ is: 'signal', signal });
-    // The answers to the calls already report creation and the first start.
+    // Ignore the creation and the first start, since the responses to the runner's own calls already report them.
     if (kind !== 'create' && (kind !== 'start' || isAtLeast(this.#status.state, 'running'))) this.look(exitCode);
   }
-  /** A container that may have blocked this one has ended. */
+  /** Called when a container that may have blocked this task's container has exited. */
   freed(): void {
     if (this.#past.obstacle !== '') this.#wakeup.wake();
   }
-  /** This container, or if undefined any, has left a network. Ending containers do so too, but cause other events. */
+  /**
+   * Called when a container has left a network. Undefined stands for any container. Exiting containers leave their
+   * networks too, but they cause other events.
+   */
   left(containerId: string | undefined): void {
     const isMeant = containerId === undefined || containerId === this.#watch.id;
     if (isMeant && lastSeen(this.#watch)?.state === 'running' && !this.#isShutDown) this.look();
@@ -193,7 +205,7 @@ export class TaskRunner implements PodTask {
     this.#wakeup.wake();
     return this.#ended;
   }
-  /** Stops all steps and reports, and leaves the container as it is. Resolves after the present step. */
+  /** Stops all steps and reports, and leaves the container as it is. Resolves after the current step. */
   halt(): Promise<void> {
     this.#isHalted = true;
     this.#wakeup.wake();
@@ -225,7 +237,7 @@ export class TaskRunner implements PodTask {
   #learn(fact: Fact): void {
     this.#watch = learn(this.#watch, fact);
   }
-  /** Adds facts to the present status, and has it sent again. */
+  /** Adds fields to the current status, and schedules it to be sent again. */
   #amend(facts: Partial<Pick<TaskStatus, 'driver_volumes' | 'written_volumes' | 'oom_kills'> & QuickFacts>): void {
     const status = { ...this.#status, ...facts };
     if (sameMessage(status, this.#status)) return;
@@ -257,7 +269,7 @@ export class TaskRunner implements PodTask {
   }
 
   async #run(): Promise<void> {
-    await Promise.resolve(); // the owner first stores this runner
+    await Promise.resolve(); // let the worker register this runner first
     const { pods } = this.#deps;
     let lingered = false;
     while (!this.#isHalted) {
@@ -348,13 +360,16 @@ export class TaskRunner implements PodTask {
     return this.#deps.pods.stepOfMember(this, view) ?? nextStep(view);
   }
 
-  /** Runs one effect. A refusal decides the next step. Errors that may pass are retried later. */
+  /**
+   * Runs one effect. A permanent error is remembered and decides the next step. Temporary errors are retried with
+   * backoff.
+   */
   async #attempt(effect: Effect): Promise<void> {
     const { log, backoff } = this.#deps;
     try {
       await this.#effects.run(effect);
       if (effect === 'start') this.#explain('');
-      if (effect === 'inspect') return; // an inspection after a failure does not show that it has passed
+      if (effect === 'inspect') return; // an inspection does not show that an error is over
       this.#hindrance.progressed();
       backoff.reset();
     } catch (error) {
@@ -373,7 +388,7 @@ export class TaskRunner implements PodTask {
         else if (hasCode(error, 'DIRECTORY_IN_USE')) this.#explain(error.message, 'directory_in_use');
         else if (lasts && isStarting) this.#explain(error.message);
         this.#learn({ is: 'outdated' });
-        if (hasCode(error, 'ADDRESS_STILL_USED')) backoff.reset(); // this passes quickly, and the service waits for it
+        if (hasCode(error, 'ADDRESS_STILL_USED')) backoff.reset(); // this clears quickly, and the service is waiting
         await this.#wakeup.pause(backoff.next());
       }
     }
@@ -415,7 +430,7 @@ export class TaskRunner implements PodTask {
     this.#send();
     this.#wakeup.wake();
   }
-  /** Reports why the task makes no progress. "": nothing blocks it any more. */
+  /** Reports why the task makes no progress. "" means that nothing blocks it any more. */
   #explain(err: string, reason_code: TaskReason | '' = ''): void {
     if (err !== this.#status.err) this.#report({ ...this.#status, err, reason_code });
   }
@@ -425,7 +440,10 @@ export class TaskRunner implements PodTask {
   }
 }
 
-/** Returns the part of a task's status that describes its container. `container`: as last inspected, if at all. */
+/**
+ * Returns the part of a task's status that describes its container. `container` is the result of the last inspection,
+ * if any.
+ */
 function containerStatus(
   id: string | undefined,
   container: Container | undefined,

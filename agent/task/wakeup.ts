@@ -1,7 +1,10 @@
 import type { Clock, Millis } from '../../lib/clock.js';
 import { resolvesWithin } from '../../lib/within.js';
 
-/** Ends all waits of a runner when anything about its task changes. A wait that begins later needs another `wake`. */
+/**
+ * Wakes everything that a task's runner is waiting for, when anything about its task changes. A `wake` is not
+ * remembered: a wait that begins later needs another `wake`.
+ */
 export class Wakeup {
   readonly #clock: Clock;
   #resolve = (): void => undefined;

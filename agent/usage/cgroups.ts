@@ -1,22 +1,25 @@
-/** Finds a container's cgroups, and reads them. Both versions, with any driver of the engine (cgroups(7)). */
+/**
+ * Finds a container's cgroups, and reads their usage counters. Supports cgroup v1 and v2, with any cgroup driver of the
+ * engine (cgroups(7)).
+ */
 import { known, numberOf, rowsOf, total, type KernelFiles } from './kernel-files.js';
 import type { Totals } from '../../model/usage/use.js';
 
-/** Where a hierarchy is mounted. */
+/** Where a cgroup hierarchy is mounted. */
 export interface Mount {
-  /** The controllers of a hierarchy of version 1, among other options. Version 2: only "", as in /proc/PID/cgroup. */
+  /** For v1: the hierarchy's controllers, among other mount options. For v2: only "", as in /proc/PID/cgroup. */
   controllers: readonly string[];
   /** The cgroup that is mounted there. */
   root: string;
   folder: string;
 }
 
-/** The folders of one container. Without a controller, its folder is undefined. */
+/** The cgroup folders of one container. The folder of a missing controller is undefined. */
 export type Cgroups =
   | { version: 1; cpuacct: string; memory: string | undefined; blkio: string | undefined }
   | { version: 2; folder: string };
 
-/** `mountinfo`: see proc_pid_mountinfo(5). */
+/** `mountinfo` is the content of /proc/self/mountinfo. See proc_pid_mountinfo(5). */
 export function cgroupMounts(mountinfo: string | undefined): Mount[] {
   return rowsOf(mountinfo).flatMap((row) => {
     const [, , , root = '', folder = ''] = row;
@@ -27,9 +30,9 @@ export function cgroupMounts(mountinfo: string | undefined): Mount[] {
 }
 
 /**
- * `membership`: /proc/PID/cgroup of the container's first process. Every driver puts the container's id into the name of
- * its cgroup. So a path without it belongs to another process, and what follows it was made inside the container, for
- * example by systemd.
+ * `membership` is the content of /proc/PID/cgroup for the container's first process. Every driver puts the container's
+ * id into the name of its cgroup. So a path without the id belongs to another process, and anything after the id was
+ * created inside the container, for example by systemd.
  */
 export function cgroupsOf(id: string, membership: string | undefined, mounts: readonly Mount[]): Cgroups | undefined {
   const lines = (membership ?? '').split('\n').flatMap((line) => {
@@ -39,21 +42,21 @@ export function cgroupsOf(id: string, membership: string | undefined, mounts: re
   const folderOf = (controller: string): string | undefined => {
     const parts = lines.find(({ controllers }) => controllers.includes(controller))?.parts ?? [];
     const own = parts.findIndex((part) => part.includes(id));
-    if (own < 0 || parts.includes('..')) return undefined; // ".." leads out of this process's cgroup namespace
+    if (own < 0 || parts.includes('..')) return undefined; // ".." is outside our cgroup namespace
     const path = parts.slice(0, own + 1).join('/');
     const mount = mounts.find(
       ({ controllers, root }) => controllers.includes(controller) && path.startsWith(`${root}/`),
     );
     return mount && mount.folder + path.slice(mount.root.length);
   };
-  // A host with both versions has its controllers in the first.
+  // A host with both versions has its controllers in v1.
   const cpuacct = folderOf('cpuacct');
   if (cpuacct !== undefined) return { version: 1, cpuacct, memory: folderOf('memory'), blkio: folderOf('blkio') };
   const folder = folderOf('');
   return folder === undefined ? undefined : { version: 2, folder };
 }
 
-/** Bytes of one block device, such as "8:0". */
+/** The bytes read from and written to one block device, such as "8:0". */
 interface Moved {
   device: string;
   read: number;
@@ -61,8 +64,8 @@ interface Moved {
 }
 
 /**
- * Returns processor time, memory as `docker stats` counts it, and the bytes from and to disks. Undefined: the cgroup is
- * gone. `disks`: the numbers of the host's real disks.
+ * Returns CPU time, memory as `docker stats` counts it, and the bytes read from and written to disks. Returns undefined
+ * if the cgroup is gone. `disks` has the device numbers of the host's physical disks.
  */
 export async function readCgroups(
   files: KernelFiles,

@@ -1,4 +1,4 @@
-/** Reads the kernel's files, any of which may be missing or vanish: that gives `undefined`. */
+/** Reads the kernel's files in /proc and /sys. Any of them may be missing or vanish, which gives `undefined`. */
 import { closeSync, openSync, read, readSync } from 'node:fs';
 import { readlink, statfs } from 'node:fs/promises';
 import { promisify } from 'node:util';
@@ -7,19 +7,20 @@ import type { DiskFill } from '../../proto/gen/swarm/v1/DiskFill.js';
 const readPart = promisify(read);
 const missing = (): undefined => undefined;
 
-/** Make one call at a time. */
+/** Not safe for concurrent calls, since they share one buffer. */
 export class KernelFiles {
   readonly #root: string;
   readonly #buffer = Buffer.allocUnsafeSlow(16_384);
 
-  /** `root`: the folder that contains `proc` and `sys`; "" for this host's own. */
+  /** `root` is the folder that contains `proc` and `sys`, or "" for this host's own. */
   constructor(root: string) {
     this.#root = root;
   }
 
   /**
-   * `readFile` would allocate 64 KiB for each of these files, since they report no size, and wake two threads for each
-   * step. Only the first read can take long: for `memory.stat`, many milliseconds.
+   * Avoids `readFile`, which would allocate 64 KiB for each of these files, since they report no size, and would wake
+   * two threads for each step. Only the first read is asynchronous, since only it can take long: many milliseconds for
+   * `memory.stat`.
    */
   async text(path: string): Promise<string | undefined> {
     const buffer = this.#buffer;
@@ -61,7 +62,7 @@ export const rowsOf = (text = ''): string[][] =>
 export const numberOf = (text: string | undefined, name: string): number =>
   Number(new RegExp(`^${name}\\s+(\\d+)`, 'm').exec(text ?? '')?.[1]);
 
-/** Leaves out what is NaN, because its file was missing or had another form. */
+/** Leaves out the values that are NaN or invalid, because their file was missing or had an unexpected format. */
 export const known = <Name extends string>(numbers: Record<Name, number>): Partial<Record<Name, number>> =>
   Object.fromEntries(Object.entries<number>(numbers).filter(([, n]) => n >= 0 && n < Infinity)) as Record<Name, number>;
 

@@ -21,10 +21,10 @@ export class KernelMeter implements Meter {
   #mounts: Mount[] | undefined;
   /** By the container's id. */
   #places = new Map<string, Place>();
-  /** Whether each of the host's network devices is a card. */
+  /** For each of the host's network devices: whether it is a physical interface. */
   #cards = new Map<string, boolean>();
 
-  /** `root`: see KernelFiles. */
+  /** `root` is the folder that contains `proc` and `sys`, or "" for this host's own. */
   constructor(clock: Clock, root = '') {
     this.#clock = clock;
     this.#files = new KernelFiles(root);
@@ -39,7 +39,7 @@ export class KernelMeter implements Meter {
     for (const container of running) {
       const place = await this.#placeOf(container);
       if (!place) continue;
-      // The cgroups come last: while they exist, the pid has not gone to another process.
+      // Read the cgroups last: if they still exist, the pid has not been reused by another process.
       const links = place.hasOwnNetwork ? linksOf(await files.text(`/proc/${place.pid}/net/dev`)) : [];
       const totals = await readCgroups(files, place.cgroups, disks.devices);
       if (!totals) continue;
@@ -63,8 +63,8 @@ export class KernelMeter implements Meter {
   }
 
   /**
-   * Only cards count: bridges, bonds, tunnels and the ends of containers carry the same packets again. A host that is
-   * itself a container has no card, but an `eth0`.
+   * Counts only physical interfaces, since bridges, bonds, tunnels and veth devices carry the same packets again. A
+   * host that is itself a container has no physical interface, so `ethN` counts too.
    */
   async #traffic(): Promise<Totals> {
     const links = linksOf(await this.#files.text('/proc/net/dev'));

@@ -3,10 +3,16 @@ import type { HostSample } from '../../proto/gen/swarm/v1/HostSample.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
 import type { Task } from '../../proto/types.js';
 
-/** One measurement of this node. */
+/**
+ * One measurement of the resource usage of this node and its tasks. `use` has the current rates, and `totals` the
+ * cumulative counters.
+ */
 export interface Measured {
   host: HostSample;
   tasks: readonly { task: Task; use: Use; totals: Totals }[];
-  /** What its proxy has answered since the measurement before. Undefined: it cannot have one. */
+  /**
+   * The requests that the node's reverse proxy has answered since the previous measurement. Undefined if the node
+   * cannot have a proxy.
+   */
   requests?: RequestSample[];
 }

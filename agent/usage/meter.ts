@@ -1,28 +1,28 @@
-/** The interface to the kernel's counters. kernel-meter.ts implements it. */
+/** The interface to the kernel's resource usage counters. kernel-meter.ts implements it. */
 import type { HostSample } from '../../proto/gen/swarm/v1/HostSample.js';
 import type { Counted } from '../../model/usage/use.js';
 
 export interface RunningContainer {
   id: string;
-  /** Its first process, as the engine reports it. */
+  /** The container's first process, as the engine reports it. */
   pid: number;
 }
 
 export interface Reading {
-  /** Its `use` holds totals, not rates. */
+  /** Its `use` field holds cumulative totals, not rates. */
   host: HostSample;
-  /** By the container's id. Lacks those whose cgroups were not found. */
+  /** By container id. Containers whose cgroups were not found are left out. */
   containers: ReadonlyMap<string, Counted>;
 }
 
 /** The folders whose disks are measured. */
 export interface Folders {
-  /** Undefined until the engine has answered. */
+  /** The engine's data folder. Undefined until the engine has answered. */
   engine: string | undefined;
   state: string;
 }
 
 export interface Meter {
-  /** Leaves out what it cannot read. */
+  /** Leaves out counters that cannot be read. */
   read(containers: readonly RunningContainer[], folders: Folders): Promise<Reading>;
 }

@@ -1,4 +1,4 @@
-/** A node's last measurement as metrics. */
+/** Exposes a node's last usage measurement as Prometheus metrics. */
 import { groupBy } from '../../lib/group-by.js';
 import { counter, gauge, printers, type Printer, type Reading } from '../../lib/metrics.js';
 import { STACK_LABEL } from '../../model/labels.js';
@@ -32,8 +32,8 @@ export const measuredPrinters = ({ host, tasks }: Measured): Printer[] => [
 ];
 
 /**
- * While two tasks share a slot, the older one has its series. Their sum would fall when one ends, and Prometheus would
- * take all that remains for new use.
+ * While two tasks share a slot, the slot's series shows only the older task. Their sum would drop when one task
+ * terminates, and Prometheus would treat that as a counter reset and count the remainder as new usage.
  */
 function slotsOf(tasks: Measured['tasks']): Slots {
   const slots = groupBy(tasks, ({ task }) => `${task.service_name} ${task.slot} ${task.canary}`);

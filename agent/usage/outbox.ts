@@ -1,4 +1,7 @@
-/** The samples of the last minutes, on their way to the leader. Each welcome gets all of them, since the leader may be new. */
+/**
+ * Buffers the usage samples of the last minutes, and sends them to the leader. After each welcome message all samples
+ * are sent again, since the leader may be new.
+ */
 import type { Clock, Millis } from '../../lib/clock.js';
 import { SAMPLES_KEPT } from '../../model/usage/use.js';
 import type { AgentMessageInput } from '../../proto/gen/swarm/v1/AgentMessage.js';
@@ -16,7 +19,9 @@ export class SampleOutbox {
   readonly #line: Line;
   readonly #clock: Clock;
   #kept: { at: Millis; sample: SampleInput }[] = [];
-  /** The time of the last sample that the session has got. Undefined: there is no session that takes samples. */
+  /**
+   * The time of the last sample that was sent in this session. Undefined if there is no session that accepts samples.
+   */
   #sentUntil: Millis | undefined;
 
   constructor(line: Line, clock: Clock) {
@@ -24,7 +29,10 @@ export class SampleOutbox {
     this.#clock = clock;
   }
 
-  /** Sends nothing yet: a new leader is busy with the return of all nodes, and their next measurements are spread. */
+  /**
+   * Sends nothing yet, since a new leader is busy with all nodes reconnecting. The samples go out with the next
+   * measurement, which nodes take at different times.
+   */
   begun({ takes_samples }: Pick<Welcome, 'takes_samples'>): void {
     this.#sentUntil = takes_samples ? -Infinity : undefined;
   }
@@ -33,8 +41,9 @@ export class SampleOutbox {
   }
 
   /**
-   * While the session is behind, samples wait here, where they delay no heartbeat, until they are too old. Managers that
-   * are late get only the newest: after an election, the old ones of all nodes would come at once.
+   * While the session is behind, samples wait here until they expire, so that they delay no heartbeat. Managers that
+   * are falling behind get only the newest sample, since after an election the old samples of all nodes would arrive at
+   * once.
    */
   add({ tasks, ...rest }: Measured, at: Millis): void {
     const sample = { ...rest, tasks: tasks.map(({ task, use }) => ({ task_id: task.id, use })) };

@@ -1,4 +1,4 @@
-/** Reads the counters in the files of /proc (proc(5)). Pure. */
+/** Parses the counters in the files of /proc (proc(5)). Pure. */
 import { known, numberOf, rowsOf, total } from './kernel-files.js';
 import type { Totals } from '../../model/usage/use.js';
 
@@ -6,10 +6,10 @@ import type { Totals } from '../../model/usage/use.js';
 const TICKS_PER_SECOND = 100;
 /** The unit of /proc/diskstats, whatever the disk's own sectors are. */
 const SECTOR_BYTES = 512;
-/** Whole disks. Partitions, and devices on top of disks, count the same bytes again. */
+/** Matches whole disks. Partitions, and devices on top of disks, count the same bytes again. */
 const DISK = /^(?:(?:sd|vd|xvd|hd|dasd)[a-z]+|nvme\d+n\d+|(?:mmcblk|rbd|nbd)\d+)$/;
 
-/** Returns the seconds in which the processors have worked. Waits for a disk or for the hypervisor are no work. */
+/** Returns the seconds in which the CPUs were busy. I/O wait and steal time do not count. */
 export function busySeconds(stat: string | undefined): number {
   const [, user, nice, system, , , irq, softirq] = rowsOf(stat?.split('\n', 1)[0])[0] ?? [];
   return total([user, nice, system, irq, softirq], Number) / TICKS_PER_SECOND;
@@ -20,7 +20,7 @@ export function memoryOf(meminfo: string | undefined): { used: number; size: num
   return { size, used: size - 1024 * numberOf(meminfo, 'MemAvailable:') };
 }
 
-/** Returns the numbers of the host's disks, such as "8:0", and their bytes. */
+/** Returns the device numbers of the host's disks, such as "8:0", and their total bytes read and written. */
 export function disksOf(diskstats: string | undefined): { devices: ReadonlySet<string>; totals: Totals } {
   const rows = rowsOf(diskstats).filter(([, , name = '']) => DISK.test(name));
   const bytes = (column: number): number => SECTOR_BYTES * total(rows, (row) => row[column]);

@@ -1,8 +1,9 @@
 /**
- * Measures this node and its tasks every ten seconds.
+ * Measures the resource usage of this node and its tasks every ten seconds.
  *
- * Owns: the last totals, from which it computes rates. Watches: the kernel's counters; the engine's for containers whose
- * cgroups are not found. Writes: nothing. Never: reports 0 for what it could not read.
+ * Owns: the previous totals, from which it computes rates.
+ * Watches: the kernel's counters, and the engine's stats for containers whose cgroups are not found.
+ * Never: reports 0 for a value that it could not read.
  */
 import { pause, type Clock, type Millis } from '../../lib/clock.js';
 import { messageOf } from '../../lib/errors.js';
@@ -19,7 +20,7 @@ import type { Folders, Meter, RunningContainer } from './meter.js';
 
 /** An engine that hangs must not delay the next measurement. */
 const ENGINE_WITHIN: Millis = SAMPLE_EVERY / 2;
-/** The key of the host's totals among those of containers. */
+/** The key of the host's totals in the map that is otherwise keyed by container id. */
 const HOST = '';
 
 export interface RunningTask {
@@ -34,7 +35,7 @@ export interface SamplerOptions {
   anonymousVolumes?: Pick<AnonymousSurvey, 'written'> | undefined;
   tasks: () => readonly RunningTask[];
   folders: () => Folders;
-  /** `at`: by the monotonic clock. */
+  /** `at` is on the monotonic clock. */
   onMeasured: (measured: Measured, at: Millis) => void;
   clock: Clock;
   log: Log;
@@ -48,7 +49,7 @@ export class Sampler {
     this.#options = options;
   }
 
-  /** Keeps its rhythm however long a measurement takes, so that the leader gets one for each period. */
+  /** Keeps a fixed schedule however long a measurement takes, so that the leader gets one sample for each period. */
   async run(signal: AbortSignal): Promise<void> {
     const { clock, onMeasured } = this.#options;
     const start = clock.monotonic();
@@ -65,7 +66,7 @@ export class Sampler {
     const { meter, proxy, anonymousVolumes, tasks, folders } = this.#options;
     const running = tasks().slice(0, limits.sample_tasks_max);
     const containers = running.map(({ container }) => container);
-    // The proxy is asked at once, since the leader assumes that the counted requests end at `at`.
+    // The proxy is queried at once, since the leader assumes that the counted requests end at `at`.
     const [requests, reading, volumes = []] = await Promise.all([
       proxy?.sample(),
       meter.read(containers, folders()),
@@ -93,7 +94,7 @@ export class Sampler {
     };
   }
 
-  /** Asks for all at once, since an engine may take a second for each. */
+  /** Queries all containers in parallel, since an engine may take a second for each. */
   async #askEngine(containers: readonly RunningContainer[]): Promise<ReadonlyMap<string, Counted>> {
     const { engine, clock, log } = this.#options;
     const answers = new Map<string, Counted>();

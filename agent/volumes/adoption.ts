@@ -1,11 +1,11 @@
 /**
- * Makes the data of a staging volume that of a volume, whole or not at all. Old data goes into a new volume, and is
- * never deleted.
+ * "Adopts" a staging volume, which holds the data of a move or a restore: makes its data the data of the target volume,
+ * atomically. The old data is "set aside" in a new volume, and is never deleted.
  *
- * Two renames do it: the old folder goes aside, and the new one takes its place. So the folder keeps its owner and
- * mode, and containers that do not run need no change. While the staging volume still has its folder, the adoption has
- * not happened, and `revert` brings the old folder back. If only the engine can reach the folders, it copies them
- * (work.ts).
+ * Two renames do this: the old folder is set aside, and the new folder takes its place. So the folder keeps its owner
+ * and mode, and stopped containers need no change. While the staging volume still has its folder, the adoption has not
+ * happened, and `revert` brings the old folder back. If only the engine can access the folders, the engine copies them
+ * instead (work.ts).
  */
 import { existsSync, opendirSync, renameSync } from 'node:fs';
 import { open } from 'node:fs/promises';
@@ -19,7 +19,7 @@ import { ASIDE_STACK_LABEL, readCreator } from '../../model/access/volume-owners
 import { inUse, PLACE, type VolumeEngine } from './engine.js';
 import type { Target, VolumeWork } from './work.js';
 
-/** Label of a volume with old data: the name of the staging volume that has replaced it. */
+/** Label of a volume with old data. Its value is the name of the staging volume that replaced the data. */
 const REPLACED_BY_LABEL = 'com.docker.swarm.replaced-by';
 
 export class Adoption {
@@ -38,7 +38,7 @@ export class Adoption {
     const { name } = target;
     await this.#work.findUnfilled(name); // throws while another copy replaces the data
     const old = await replaceable(this.#engine, name);
-    // No other engine has a volume with the name of a staging volume.
+    // If the folder exists on this host, it is the staging volume's, since no other engine has a volume with that name.
     const setAside = existsSync(staging.Mountpoint)
       ? await this.#rename(staging, old, target, signal)
       : await this.#work.copying(() => this.#copy(staging, old, target, signal));
@@ -46,7 +46,7 @@ export class Adoption {
     return setAside;
   }
 
-  /** Returns the old data to the volume `name` if the adoption of `staging` has not happened. */
+  /** Moves the old data back to the volume `name` if the adoption of `staging` has not happened. */
   async revert(staging: EngineVolume, name: string): Promise<void> {
     if (!existsSync(staging.Mountpoint)) return;
     const aside = await this.#asideFor(staging.Name);
@@ -59,7 +59,9 @@ export class Adoption {
     if (!hasFiles(aside.Mountpoint)) await this.#engine.remove(aside.Name);
   }
 
-  /** Returns what an earlier `adopt` of this staging volume has returned. */
+  /**
+   * Returns the name of the volume in which an earlier `adopt` of this staging volume set the old data aside, or "".
+   */
   async setAsideFor(staging: string): Promise<string> {
     return (await this.#asideFor(staging))?.Name ?? '';
   }
@@ -85,7 +87,7 @@ export class Adoption {
       renameSync(staging.Mountpoint, place);
     } catch (error) {
       if (aside) await Promise.allSettled([this.revert(staging, name)]);
-      // In an empty volume, a database would start from scratch.
+      // Remove the volume that was just created: a database would start from scratch in an empty volume.
       if (!old) await Promise.allSettled([this.#engine.removeUnused(name)]);
       throw error;
     }
@@ -122,7 +124,10 @@ export class Adoption {
     await flush(this.#clock);
   }
 
-  /** The engine removes no volume that a container has. Those of ended tasks are only kept for their logs. */
+  /**
+   * Removes the stopped task containers that mount the volume, since the engine removes no volume that a container has.
+   * They are only kept for their logs.
+   */
   async #removeIdleUsers(name: string): Promise<void> {
     await refuseUsed(this.#engine, name);
     const users = await this.#engine.containers({ volume: name }, true);
@@ -143,12 +148,13 @@ export class Adoption {
   }
 }
 
-/** Returns the volume if it exists. Throws IN_USE or VOLUME_ELSEWHERE if no other data can take its place now. */
+/** Returns the volume if it exists. Throws IN_USE or VOLUME_ELSEWHERE if its data cannot be replaced now. */
 export async function replaceable(engine: VolumeEngine, name: string): Promise<EngineVolume | undefined> {
   const volume = await engine.named(name);
   if (!volume) return undefined;
   if (!isPlain(volume)) throw swarmError('VOLUME_ELSEWHERE', { name, driver: volume.Driver });
-  // A volume has one operation at a time. So such a backup was cancelled, or its leader is lost.
+  // Remove restic containers that still read the volume. A volume has one operation at a time, so their backup was
+  // cancelled, or its leader was lost.
   const readers = (await engine.containers({ volume: name })).filter((user) => ownKindOf(user) === 'restic');
   await Promise.allSettled(readers.map(({ Id: id }) => engine.kill(id)));
   await refuseUsed(engine, name);
@@ -170,7 +176,7 @@ function hasFiles(folder: string): boolean {
   }
 }
 
-/** Waits until the disk knows that these names exist, or that they are gone. */
+/** Syncs the parent folders, so that the creation or removal of these paths is durable. */
 async function persist(...paths: string[]): Promise<void> {
   for (const path of paths) {
     const parent = await open(dirname(path));

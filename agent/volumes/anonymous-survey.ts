@@ -1,4 +1,7 @@
-/** Tells managers which anonymous volumes this node's tasks have, and what they have written there. Changes nothing. */
+/**
+ * Reports to the managers which anonymous volumes this node's tasks have, and how much the tasks have written to them.
+ * Changes nothing.
+ */
 import type { EngineClient } from '../../engine/client.js';
 import { TASK_LABEL } from '../../engine/labels.js';
 import { taskOf } from '../../engine/log-files.js';
@@ -19,9 +22,12 @@ import type { KeptVolume, KeptVolumes } from './kept-volumes.js';
 import { taskVolumes, type TaskVolume, type TaskVolumes } from './task-volumes.js';
 import { writtenIn } from './written.js';
 
-/** How long a sample waits for the volumes. After that, a later sample gets the result. */
+/** How long a usage sample waits for the scan. After that, a later sample gets the result. */
 const WITHIN: Millis = 1000;
-/** The volumes of a container are read again after this many times as long as it took, so they keep no disk busy. */
+/**
+ * A container's volumes are scanned again no sooner than this multiple of the scan's duration, so that scans do not
+ * keep a disk busy.
+ */
 const REST = 1000;
 
 interface Options {
@@ -32,7 +38,7 @@ interface Options {
 }
 
 interface Watched {
-  /** Undefined: the container is gone. */
+  /** Undefined if the container is gone. */
   task: TaskVolumes | undefined;
   written: AnonymousVolume[];
   dueAt: Millis;
@@ -40,7 +46,7 @@ interface Watched {
 
 export class AnonymousSurvey {
   readonly #options: Options;
-  /** By the ids of running containers. The engine is asked once about each. */
+  /** By the ids of running containers. Each container is inspected only once. */
   readonly #watched = new Map<string, Watched>();
   #isReading = false;
 
@@ -56,7 +62,10 @@ export class AnonymousSurvey {
     },
   };
 
-  /** Returns for a sample the volumes to which these running containers have written, the largest first. Never rejects. */
+  /**
+   * Returns the anonymous volumes to which these running containers have written, largest first, for a usage sample.
+   * Never rejects.
+   */
   async written(containerIds: readonly string[]): Promise<AnonymousVolume[]> {
     if (!this.#isReading) await resolvesWithin(this.#options.clock, WITHIN, this.#read(containerIds));
     return containerIds
@@ -117,7 +126,10 @@ export class AnonymousSurvey {
     return Promise.all(task.anonymous.map(describe));
   }
 
-  /** Undefined: the node does not have the image. An earlier image with its tag most likely has the same volumes. */
+  /**
+   * Returns the paths that the image declares with VOLUME, or undefined if the node does not have the image. Falls back
+   * to an earlier image with the same tag, which most likely declares the same volumes.
+   */
   async #declared(image: string): Promise<ImageVolumes | undefined> {
     for (const name of new Set([image, withoutDigest(image) ?? image])) {
       const path = `/images/${encodeURIComponent(name)}/json`;

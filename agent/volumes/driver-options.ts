@@ -1,10 +1,11 @@
 /**
- * Gives a task the volume that its mount describes. An engine ignores the driver and the options of a mount if a volume
- * of that name exists, so after a change, nodes would silently use different data.
+ * Ensures that a task gets a volume with the driver and options that its mount describes. An engine ignores the driver
+ * and the options of a mount if a volume of that name exists, so after a change, nodes would silently use different
+ * data.
  *
- * A volume that only names a device, such as an NFS export or a folder, has no data of its own, so it is created again.
- * The engine refuses that while containers use it, as those of the old tasks do during an update. Then the new tasks
- * mount a _stand-in_: a second volume with the new options, which leads to the same data as the first one will.
+ * A volume that only names a device, such as an NFS export or a folder, has no data of its own, so it is recreated. The
+ * engine refuses that while containers use the volume, as the old tasks do during an update. Then the new tasks mount a
+ * _stand-in_: a second volume with the new options, which leads to the same data as the recreated volume will.
  *
  * Never: removes a volume whose data is in the engine's folder, or that belongs to a plugin.
  */
@@ -20,7 +21,7 @@ import { makeMount } from '../../proto/blank.js';
 import type { Mount } from '../../proto/types.js';
 import { namesOf, type Container, type VolumeEngine } from './engine.js';
 
-/** Label of a stand-in: name of the volume that it stands in for. */
+/** Label of a stand-in. Its value is the name of the volume that it stands in for. */
 const STAND_IN_LABEL = 'com.docker.swarm.stand-in-for';
 
 type Settings = Pick<EngineVolume, 'Driver'> & { Options: Record<string, string> };
@@ -29,21 +30,24 @@ type Engine = Pick<
   'named' | 'local' | 'create' | 'remove' | 'removeUnused' | 'containers' | 'removePlaceholder'
 >;
 
-/** A volume with other settings than those of the mount, and the containers that keep it from being created again. */
+/** A volume whose settings differ from the mount's, and the containers that keep it from being recreated. */
 interface Blocked {
   present: Settings;
   users: Container[];
 }
 
-/** What a task needs of it. */
+/** The methods that a task needs. */
 export type TaskMounts = Pick<DriverOptions, 'mountFor' | 'beforeStart' | 'inspect'>;
 
 export class DriverOptions {
   readonly #engine: Engine;
-  /** The last work on each volume. No task may look at a volume between its removal and its creation. */
+  /** The last queued operation on each volume. No task may inspect a volume between its removal and its recreation. */
   readonly #queues = new Map<string, Promise<unknown>>();
   readonly #random: Random;
-  /** For the names of stand-ins. Errors quote them, and a plain hash would confirm the guess of a password. */
+  /**
+   * The key for hashing options into the names of stand-ins. Errors quote these names, and a plain hash would let
+   * someone confirm a guessed password.
+   */
   #key: Uint8Array | undefined;
 
   constructor(engine: Engine, random: Random) {
@@ -56,7 +60,7 @@ export class DriverOptions {
     const wanted = settingsOf(mount);
     const blocked = wanted && (await this.#exclusively(mount.source, () => this.#renew(mount, wanted)));
     if (!blocked) return mount;
-    // The data of a tmpfs belongs to the one volume, so two of them would not be the same.
+    // A tmpfs cannot have a stand-in: its data belongs to the one volume, so a second volume would have different data.
     if (!isDevice(wanted) || wanted.Options['type'] === 'tmpfs') throw inUseError(mount, wanted, blocked);
     const digest = createHmac('sha256', (this.#key ??= this.#random.bytes(32)))
       .update(JSON.stringify(sorted(wanted)))
@@ -71,8 +75,9 @@ export class DriverOptions {
   }
 
   /**
-   * The task's predecessor may have ended by now, and so have freed the volume. Throws VOLUME_DIFFERS if the task's
-   * container has got other settings after all, since another task created the volume just before it.
+   * Tries again to recreate the volume, since the task's predecessor may have exited and freed it. Throws
+   * VOLUME_DIFFERS if the task's container got the wrong settings after all, because another task created the volume
+   * just before the container was created.
    */
   async beforeStart(mount: Mount, taskId: string): Promise<void> {
     const wanted = settingsOf(mount);
@@ -82,13 +87,19 @@ export class DriverOptions {
       throw inUseError(mount, wanted, blocked);
   }
 
-  /** Returns whether the volume exists with a driver or options, and its stack or "". Throws the engine's errors. */
+  /**
+   * Returns whether the volume exists with a driver or options, and the stack that created it or "". Throws the
+   * engine's errors.
+   */
   async inspect(name: string): Promise<{ hasDriver: boolean; creator: string }> {
     const volume = await this.#exclusively(name, () => this.#engine.named(name));
     return { hasDriver: volume !== undefined && hasDriver(volume), creator: readCreator(volume?.Labels) };
   }
 
-  /** Returns undefined if the volume of this name is, or will be created, as the mount describes it. */
+  /**
+   * Recreates the volume if its settings differ and no container needs it. Returns undefined if the volume matches the
+   * mount, or will match once it is created.
+   */
   async #renew(mount: Mount, wanted: Settings): Promise<Blocked | undefined> {
     const name = mount.source;
     const volume = await this.#engine.named(name);
@@ -103,10 +114,10 @@ export class DriverOptions {
       for (const { Id } of all) await this.#engine.removePlaceholder(Id);
       await this.#engine.remove(name);
     } catch (error) {
-      if (hasCode(error, 'ENGINE_REFUSED')) return { present, users: all }; // a container has taken it meanwhile
+      if (hasCode(error, 'ENGINE_REFUSED')) return { present, users: all }; // a container has just started using it
       throw error;
     }
-    // At once, or a mount without options would create an empty local volume.
+    // Create the volume at once, or a mount without options would create an empty local volume.
     const Labels = mount.volume_options?.labels ?? {};
     await this.#engine.create({ Name: name, Labels, Driver: wanted.Driver, DriverOpts: wanted.Options });
     return undefined;
@@ -130,7 +141,7 @@ export class DriverOptions {
 
 const ENDED = new Set(['exited', 'dead']);
 
-/** Returns undefined if the mount takes any volume of its name. */
+/** Returns undefined if the mount accepts any volume of its name. */
 function settingsOf({ type, source, volume_options: volume }: Mount): Settings | undefined {
   const { name = '', options = {} } = volume?.driver_config ?? {};
   if (type !== 'volume' || source === '' || (name === '' && Object.keys(options).length === 0)) return undefined;
@@ -140,7 +151,7 @@ function settingsOf({ type, source, volume_options: volume }: Mount): Settings |
 function satisfies(present: Settings, wanted: Settings): boolean {
   const [is, should] = [present, wanted].map(({ Driver }) => Driver.replace(/:latest$/, ''));
   if (is !== should) return false;
-  // An engine knows no options of a plugin's volume that another node has created.
+  // An engine does not know the options of a plugin's volume that another node has created.
   const isOpen = isEmpty(wanted) || (is !== 'local' && isEmpty(present));
   return isOpen || isDeepStrictEqual({ ...present.Options }, { ...wanted.Options });
 }
@@ -151,7 +162,9 @@ const isDevice = ({ Driver, Options }: Settings): boolean => Driver === 'local' 
 const sorted = ({ Options }: Settings): [string, string][] =>
   Object.entries(Options).sort(([a], [b]) => (a < b ? -1 : 1));
 
-/** Everybody who may list tasks reads this, and any value may contain a password. */
+/**
+ * Names only the keys, since any value may contain a password, and everybody who may list tasks can read the message.
+ */
 function shown(settings: Settings): string {
   const keys = sorted(settings).map(([key]) => key);
   const options = keys.length === 0 ? 'no options' : `the option${keys.length === 1 ? '' : 's'} ${keys.join(', ')}`;

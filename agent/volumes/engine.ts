@@ -1,4 +1,7 @@
-/** The requests of volume copies to an engine. Some read and fill volumes that only the engine can reach. */
+/**
+ * The engine requests that volume copies need. If swarmd cannot access a volume's folder, the volume is read and filled
+ * through a "placeholder": a container that mounts the volume and never starts.
+ */
 import { setMaxListeners } from 'node:events';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
@@ -15,7 +18,7 @@ import type { Opened } from '../../engine/archives/volume-root.js';
 export const PLACE = 'volume';
 const EMPTY_TAR = Buffer.alloc(1024);
 
-/** The functions of an engine that copies need. */
+/** The part of the engine client that copies need. */
 export type VolumeClient = Pick<EngineClient, 'addr' | 'guard' | 'ask' | 'find'> & {
   open: (...call: Parameters<EngineClient['open']>) => Promise<Readable & { statusCode?: number | undefined }>;
 };
@@ -24,21 +27,23 @@ export interface Container extends ListedContainer {
   Id: string;
 }
 
-/** All methods throw ENGINE_UNREACHABLE, and ENGINE_REFUSED. To remove what does not exist is no error. */
+/**
+ * All methods can throw ENGINE_UNREACHABLE and ENGINE_REFUSED. Removing something that does not exist is not an error.
+ */
 export class VolumeEngine {
   readonly client: VolumeClient;
   readonly #closing = new AbortController();
   /**
-   * Options for a request without a timeout. To read, fill or remove a volume may take any time. And once the old data
-   * is removed, a slow engine must not count as one that has gone.
+   * Options for a request without a timeout. Reading, filling or removing a volume may take any amount of time. And
+   * once the old data is removed, a slow engine must not be treated as unreachable.
    */
   readonly #patient = { signal: this.#closing.signal };
 
   constructor(client: VolumeClient) {
     this.client = client;
-    setMaxListeners(0, this.#closing.signal); // one for each request that is running
+    setMaxListeners(0, this.#closing.signal); // one listener for each running request
   }
-  /** From now on, the engine counts as gone. */
+  /** Aborts the running requests. From now on, the engine counts as unreachable. */
   close(): void {
     this.#closing.abort(swarmError('ENGINE_UNREACHABLE', { addr: this.client.addr, detail: 'this node stops' }));
   }
@@ -47,12 +52,12 @@ export class VolumeEngine {
   async named(name: string): Promise<EngineVolume | undefined> {
     return (await this.#ask('GET', pathOf(name))) as EngineVolume | undefined;
   }
-  /** Asks no plugins, since the engine would wait for them. */
+  /** Lists only the volumes of the local driver, since the engine would wait for its plugins otherwise. */
   async local(filter: { label?: string } = {}): Promise<EngineVolume[]> {
     const answer = await this.#ask('GET', `/volumes?filters=${filterBy({ driver: 'local', ...filter })}`);
     return (answer as { Volumes: EngineVolume[] | null }).Volumes ?? [];
   }
-  /** Returns the volume with this name, which may exist already. */
+  /** Creates the volume, or returns the existing volume with this name. */
   async create(named: {
     Name: string;
     Labels?: Record<string, string>;
@@ -64,26 +69,29 @@ export class VolumeEngine {
   async remove(name: string): Promise<void> {
     await this.#ask('DELETE', pathOf(name));
   }
-  /** Keeps a volume that a container uses. */
+  /** Removes the volume unless a container uses it. */
   async removeUnused(name: string): Promise<void> {
     await this.client.ask('DELETE', pathOf(name));
   }
 
-  /** Returns the running containers, or with `all` every one. */
+  /** Returns the running containers that match the filter. With `all`, includes stopped containers. */
   async containers(filter: Record<string, string>, all = false): Promise<Container[]> {
     return (await this.#ask('GET', `/containers/json?all=${all}&filters=${filterBy(filter)}`)) as Container[];
   }
 
-  /** Runs `use` with a new, empty image, since the node may have no other. Volumes get no files from it. */
+  /**
+   * Runs `use` with a new, empty image, since the node may have no other image. No files are copied from it into
+   * volumes.
+   */
   async withImage<Result>(use: (image: string) => Promise<Result>): Promise<Result> {
     const { status: image } = (await this.#ask('POST', '/images/create?fromSrc=-', EMPTY_TAR)) as { status: string };
     try {
       return await use(image);
     } finally {
-      await Promise.allSettled([this.removeImage(image)]); // what remains takes no space
+      await Promise.allSettled([this.removeImage(image)]); // a leftover image takes no space
     }
   }
-  /** Keeps an image that a container still uses. */
+  /** Removes the image unless a container still uses it. */
   async removeImage(image: string): Promise<void> {
     await this.client.ask('DELETE', `/images/${image}`);
   }
@@ -120,7 +128,7 @@ export class VolumeEngine {
     if (root) await this.#unpack(container, '/', Readable.from([root]));
   }
   async #unpack(container: string, path: string, upload: Readable): Promise<void> {
-    // An upload cannot be repeated, so it must not use a kept connection, which the engine may just have closed.
+    // An upload cannot be retried, so it must not reuse a keep-alive connection, which the engine may just have closed.
     const client = new EngineClient(this.client.addr, { guard: this.client.guard, keepAlive: false });
     const headers = { 'Content-Type': 'application/x-tar' };
     try {
@@ -134,7 +142,7 @@ export class VolumeEngine {
     }
   }
 
-  /** Returns undefined if what the path names does not exist. */
+  /** Returns undefined if the object at the path does not exist. */
   async #ask(method: 'GET' | 'POST' | 'DELETE', path: string, body?: object): Promise<unknown> {
     const { status, bytes } = await this.client.ask(method, path, { ...this.#patient, body });
     if (status === 404 && method !== 'POST') return undefined;
@@ -145,8 +153,8 @@ export class VolumeEngine {
 }
 
 /**
- * Runs `use`, and `tidy` after it. If both fail, the engine may be gone. The first error says more then, and
- * VolumeWork.removeLeft removes what remains.
+ * Runs `use`, and then `cleanup`. If both fail, the engine may be unreachable. The first error is thrown then, since it
+ * says more, and `VolumeGuard.removeLeftovers` removes what remains.
  */
 export async function tidying<Result>(use: () => Promise<Result>, tidy: () => Promise<unknown>): Promise<Result> {
   let result: Result;

@@ -1,4 +1,7 @@
-/** Finds the data of services on this host without the managers, for a node that leaves. */
+/**
+ * Finds the data of services on this host without asking the managers, for a node that leaves its cluster. A volume's
+ * "mark" is an id that identifies the authoritative copy of its data.
+ */
 import { hasDriver, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import type { EngineClient } from '../../engine/client.js';
 import { filtersText } from '../../engine/http/query.js';
@@ -18,10 +21,10 @@ interface Listed {
   Mounts: { Type: string; Name?: string; Source: string; RW: boolean }[] | null;
 }
 
-/** Call it while the node's containers exist. Throws the errors of the client, and FILE_UNREADABLE. */
+/** Call this while the node's containers still exist. Throws the errors of the client, and FILE_UNREADABLE. */
 export async function dataOnHost(client: Pick<EngineClient, 'get'>, nodeId: string | undefined): Promise<HostData> {
   const by = (key: string, value: string) => ({ filters: filtersText({ [key]: { values: [value] } }) });
-  // The engine would wait for its plugins without the filter.
+  // Without the filter, the engine would wait for its volume plugins.
   const listed = await client.get<{ Volumes: EngineVolume[] | null }>('/volumes', by('driver', 'local'));
   const label = nodeId === undefined ? NODE_LABEL : `${NODE_LABEL}=${nodeId}`;
   const labelled = await client.get<Listed[]>('/containers/json', { all: 'true', ...by('label', label) });
@@ -31,12 +34,13 @@ export async function dataOnHost(client: Pick<EngineClient, 'get'>, nodeId: stri
   const hasData = (volume: EngineVolume): boolean => {
     if (hasDriver(volume) || isAnonymousName(volume.Name)) return false;
     const { mark } = readMark(volume);
-    // A copy that a move has replaced has no mark, but the containers of ended tasks still have it.
+    // A copy that a move has replaced has no mark, but stopped containers still mount it. So an unmarked volume counts
+    // only if a running task uses it, unless marks cannot be read here.
     return (
       Boolean(mark) || mountsOf(mark === undefined ? containers : running).some(({ Name }) => Name === volume.Name)
     );
   };
-  // The task of a global service is named after its node, and has no successor on another one.
+  // The task of a global service is named after its node, and has no successor on another node.
   const movable = running.filter(({ Names: names }) => !names.some((name) => name.includes(`.${nodeId}.`)));
   const folders = mountsOf(movable).filter(({ Type, RW, Source }) => Type === 'bind' && RW && mayHaveData(Source));
   const built = await client.get<unknown[]>('/images/json', by('label', BUILT_LABEL));

@@ -1,7 +1,9 @@
 /**
- * Copies files and folders of this host into staging volumes (model/volume/calls/host-folders.ts), as both sides of a move.
+ * Copies files and folders of this host into staging volumes, to convert a bind mount into a volume
+ * (model/volume/calls/host-folders.ts). It works like a volume move with both sides on this node: each pass copies what
+ * has changed, and the last pass runs while the tasks are stopped.
  *
- * Owns: for each copy, the state of the original at its last pass. Never: changes an original.
+ * Owns: for each copy, the manifest of the original at its last pass. Never: changes an original.
  */
 import { lstat, realpath, rename } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
@@ -24,7 +26,10 @@ import { packPass } from './sender.js';
 import type { Staging } from './staging.js';
 import { entriesOf, explained, type Entry } from './tree.js';
 
-/** Without symbolic links. `file`: the only entry of `top` that belongs to it, or "" for all. */
+/**
+ * The path to copy, without symbolic links. `file` is the only entry of the folder `top` to copy, or "" for all
+ * entries.
+ */
 interface Original {
   top: string;
   file: string;
@@ -90,7 +95,7 @@ export class HostFolders {
     const manifest = await manifestOf(entriesIn(original, signal), settled);
     const difference = await differenceOf(before, manifest, last);
     if (!before) checkRoomForCopy([path], difference.bytes, diskSpace(place).free);
-    // The original has this host's owners already, also if the engine remaps users.
+    // The original already has this host's owners, even if the engine remaps users.
     const pieces = packPass({ path: original.top, root: undefined }, difference, { root: HOST_ROOT, mayChange: !last });
     const upload = Readable.from(pieces, { signal });
     const digest = await applyPass(place, upload, { last, signal, clock: this.#clock }).finally(() => upload.destroy());
@@ -107,7 +112,10 @@ export class HostFolders {
     return manifest;
   }
 
-  /** Tasks stop before the last pass. Other containers would go on with the original. */
+  /**
+   * Throws FOLDER_IN_USE if a container can write to the path. Tasks are allowed until the last pass, before which they
+   * stop. Other containers would keep using the original.
+   */
   async #checkWriters(path: string, last: boolean): Promise<void> {
     const names = [path, await realpath(path)];
     const writes = ({ Mounts: mounts }: Mounter): boolean =>

@@ -1,8 +1,8 @@
 /**
- * Keeps the anonymous volumes that tasks have written to for some days after their containers.
+ * Retains the anonymous volumes that tasks have written to, for some days after their containers are removed.
  *
- * Owns: the volumes that have a record (`pathOf`). Never: removes another volume or one that a container uses, or
- * keeps a container from being removed.
+ * Owns: the volumes that have a retention record (see `getRecordPath`). Never: removes any other volume or a volume
+ * that a container uses, or keeps a container from being removed.
  */
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -19,7 +19,7 @@ import { taskVolumes } from './task-volumes.js';
 import { unlessGone } from './tree.js';
 import { writtenIn } from './written.js';
 
-/** Half of the time for which a disk is nearly full before an alert. */
+/** Half of the time for which a disk must be nearly full before an alert is raised. */
 const SWEEP_EVERY: Millis = 300_000;
 
 export interface KeptOptions {
@@ -49,7 +49,10 @@ export class KeptVolumes {
     this.#options = options;
   }
 
-  /** Runs `remove` for a task's container that has ended. Throws its errors, and ENGINE_UNREACHABLE. */
+  /**
+   * Runs `remove` for a task's exited container, and tells it whether to keep the volumes. Throws the errors of
+   * `remove`, and ENGINE_UNREACHABLE.
+   */
   async around(containerId: string, serviceLabels: Record<string, string>, remove: Remove): Promise<void> {
     const keepVolumes = await this.#record(containerId, serviceLabels).catch((error: unknown) => {
       if (hasCode(error, 'ENGINE_UNREACHABLE')) throw error;
@@ -70,7 +73,10 @@ export class KeptVolumes {
     return found;
   }
 
-  /** Removes what is no longer kept, and repeats that for as long as something is. Never rejects. */
+  /**
+   * Removes the volumes that are no longer retained, and repeats periodically while any retained volume exists. Never
+   * rejects.
+   */
   sweep(): Promise<void> {
     const { clock, log } = this.#options;
     return this.#sweeping.run(async () => {
@@ -94,7 +100,10 @@ export class KeptVolumes {
     this.#options.log.warn({ volume }, 'cannot read the record of an anonymous volume, so it is never removed');
   }
 
-  /** Returns whether one of the volumes must outlast the container. An engine removes either all of them or none. */
+  /**
+   * Writes the retention records, and returns whether any of the volumes must outlast the container. An engine removes
+   * either all of them or none.
+   */
   async #record(containerId: string, serviceLabels: Record<string, string>): Promise<boolean> {
     const { engine, clock } = this.#options;
     const task = await taskVolumes(engine.client, containerId);
@@ -110,7 +119,7 @@ export class KeptVolumes {
       const written = isCache ? undefined : await writtenIn(volume.folder, task, () => clock.monotonic() > until);
       const { isWritten: isWanted = false, bytes: writtenBytes = 0 } = written ?? {};
       const own = { service, slot, target: volume.target, startedAt, endedAt, writtenBytes, isWanted };
-      // Containers that share a volume have judged it before.
+      // If containers share a volume, an earlier container may already have decided to retain it.
       const earlier = await readKept(volume.folder);
       if (earlier === 'unreadable') hasUnreadable = true;
       else judged.push({ ...volume, ...(earlier?.isWanted ? earlier : own) });
@@ -120,7 +129,10 @@ export class KeptVolumes {
     return true;
   }
 
-  /** Returns whether there was nothing to look after. */
+  /**
+   * Also removes unexpired volumes while the disk is nearly full. Returns whether there were no retained volumes at
+   * all.
+   */
   async #removeSurplus(): Promise<boolean> {
     const { engine, disk, clock, log } = this.#options;
     const all = await this.list();
@@ -140,15 +152,16 @@ export class KeptVolumes {
 }
 
 /**
- * The file beside a volume's data folder that records whose anonymous volume it was. No container sees it, no copy of
- * the volume gets it, and the engine deletes it with the volume. A volume without a valid one is never removed.
+ * The retention record is a file beside a volume's data folder, which says whose anonymous volume it was. No container
+ * sees the file, no copy of the volume gets it, and the engine deletes it with the volume. A volume without a valid
+ * record is never removed.
  */
 const pathOf = (folder: string): string => join(dirname(folder), 'swarm-kept');
 
 async function readKept(folder: string): Promise<Kept | 'unreadable' | undefined> {
   try {
     const text = await readFile(pathOf(folder), 'utf8').catch(unlessGone);
-    // A write that was interrupted has not reached the end of the line.
+    // A record without a final newline is from an interrupted write.
     if (!text?.endsWith('\n')) return undefined;
     const record = JSON.parse(text) as Partial<Kept> | null;
     return isKeptRecord(record) ? record : 'unreadable';

@@ -1,4 +1,7 @@
-/** Remembers the state of a volume's files, and finds what has changed between two such states. */
+/**
+ * Records the state of a volume's files in a manifest, and computes the difference between two manifests. A move copies
+ * a volume in passes, and each pass sends only that difference.
+ */
 import type { Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -15,16 +18,16 @@ export interface Manifest {
 interface Item {
   path: Path;
   kind: 'file' | 'folder' | 'other';
-  /** Stays the same while a file does. UNSETTLED: it may change without a sign. */
+  /** Stays the same while the file is unchanged. UNSETTLED means that the file may change without a new stamp. */
   stamp: string;
   bytes: number;
-  /** The inode of a file that has several names. Otherwise "". */
+  /** The inode of a file that has several hard links. Otherwise "". */
   link: string;
 }
 
-/** What turns a copy of one state into a copy of the next. Both lists are in the order of the tree. */
+/** The changes that turn a copy of one state into a copy of the next. Both lists are in tree order. */
 export interface Difference extends Changes {
-  /** These go first, with all that is in them. */
+  /** These paths are removed first, recursively. */
   removed: PackedList;
   sent: PackedList;
 }
@@ -34,8 +37,8 @@ const UNSETTLED = '?';
 const BLOCK_BYTES = 512;
 
 /**
- * A file that has changed after `settled` counts as changed in the next comparison too: times of files advance in
- * steps, so a second change may leave the same time. Throws MOVE_TOO_MANY_FILES.
+ * A file that has changed after `settledBefore` counts as changed in the next comparison too: file times have a coarse
+ * resolution, so a second change may leave the same time. Throws MOVE_TOO_MANY_FILES.
  */
 export async function manifestOf(entries: AsyncIterable<Entry>, settled: Millis): Promise<Manifest> {
   const items = new PackedList();
@@ -63,9 +66,11 @@ function itemOf({ path, stats }: Entry, settled: Millis): Item {
   };
 }
 
-/** `old`: the state that was sent last. `last`: whether this is the pass that also carries all that is no file. */
+/**
+ * `previous` is the state that was sent last. Only the last pass also sends folders, symbolic links and special files.
+ */
 export async function differenceOf(old: Manifest | undefined, now: Manifest, last: boolean): Promise<Difference> {
-  // An archive can only link names that it has. So if one name of a file is sent, all are.
+  // An archive can only hard-link names that it contains. So if one name of a file is sent, all its names are.
   const links = new Set<string>();
   if (old && now.hasHardLinks)
     for await (const [before, after] of pairsOf(old, now))
@@ -91,7 +96,7 @@ export async function differenceOf(old: Manifest | undefined, now: Manifest, las
 const isSame = (before: Item | undefined, after: Item): boolean =>
   before?.kind === after.kind && before.stamp === after.stamp && after.stamp !== UNSETTLED;
 
-/** Yields each path of the two states once, with its item in each. */
+/** Yields each path of the two manifests once, with its item in each. */
 async function* pairsOf(
   old: Manifest | undefined,
   now: Manifest,

@@ -1,6 +1,7 @@
 /**
- * Keeps the mark of a volume (model/volume/marks.ts) in a file beside its folder, where no container sees it. The
- * engine deletes that file with the volume, and it moves along with the engine's folder.
+ * Reads and writes a volume's mark: a random id that tells the authoritative copy of a volume from any other volume
+ * with the same name (model/volume/marks.ts). The mark is a file beside the volume's data folder, where no container
+ * sees it. The engine deletes that file with the volume, and the file moves along with the engine's folder.
  *
  * The engine itself offers nothing as good: a volume cannot get a label later, and `CreatedAt` is the time at which its
  * folder last changed.
@@ -17,7 +18,7 @@ const FILE = 'swarm-mark';
 
 export type Marked = Pick<VolumeFinding, 'mark'>;
 
-/** Undefined: only the engine can reach the volume, as when swarmd runs in a container. */
+/** Returns undefined if only the engine can access the volume, as when swarmd runs in a container. */
 function pathOf(volume: EngineVolume): string | undefined {
   if (hasDriver(volume) || basename(volume.Mountpoint) !== '_data') return undefined;
   const folder = dirname(volume.Mountpoint);
@@ -28,7 +29,7 @@ function pathOf(volume: EngineVolume): string | undefined {
   return trySystemCall(ifWritable, () => undefined);
 }
 
-/** Throws FILE_UNREADABLE. */
+/** The result's `mark` is "" if the volume has none, and undefined if this node cannot tell. Throws FILE_UNREADABLE. */
 export function readMark(volume: EngineVolume): Marked {
   const path = pathOf(volume);
   if (path === undefined) return {};
@@ -39,7 +40,10 @@ export function readMark(volume: EngineVolume): Marked {
   }
 }
 
-/** Resolves when the disk has the mark. `replaces`: it writes only if that is the present one. Throws FILE_UNWRITABLE. */
+/**
+ * Resolves when the mark is on disk. A `mark` of "" removes the mark. With `replaces`, writes only if that is the
+ * current mark. Throws FILE_UNWRITABLE.
+ */
 export async function writeMark(volume: EngineVolume, mark: string, replaces?: string): Promise<Marked> {
   const [path, present] = [pathOf(volume), readMark(volume)];
   if (path === undefined || present.mark === mark || present.mark !== (replaces ?? present.mark)) return present;

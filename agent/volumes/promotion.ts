@@ -1,4 +1,8 @@
-/** Makes the volume of a standby the node's copy of its database (model/volume/calls/standby.ts). */
+/**
+ * Promotes a PostgreSQL standby on this node, and makes its volume (the "clone") the authoritative copy of the
+ * database's volume (model/volume/calls/standby.ts). A volume's "mark" is an id that identifies the authoritative copy,
+ * and contains an epoch that rises with each new primary.
+ */
 import { existsSync } from 'node:fs';
 import type { Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
@@ -20,7 +24,7 @@ export function promotionCalls(work: VolumeWork, clock: Clock, commands: CallHan
     const present = (old && readMark(old).mark) ?? '';
     if (present === mark) return { setAside: await adoption.setAsideFor(clone) };
     if (!source || readMark(source).mark === undefined || epochOf(present) >= epochOf(mark)) return { refused: true };
-    // The mark on the clone tells a repeated call that only the renames are left.
+    // If the clone already has the new mark, this is a retry, and only the renames are left.
     if (readMark(source).mark !== mark) {
       await replaceable(work.engine, name);
       const { code, output } = await commands['archive-command']({ ...promotion, input: '' }, context);

@@ -1,8 +1,9 @@
 /**
- * The new node's side of a move (model/volume/calls/transfer.ts).
+ * The receiving node's side of a volume move (model/volume/calls/transfer.ts). The files arrive in passes, and are
+ * written to a staging volume.
  *
- * The other node may be hostile, and tar follows symbolic links that were there before it began. So a staging volume
- * has none until the last pass. Without them, no path that lacks ".." leads out of it.
+ * The sending node may be hostile, and tar follows symbolic links that existed before it started. So a staging volume
+ * has no symbolic links until the last pass. Without them, no path without ".." leads out of the volume.
  */
 import { rm, statfs } from 'node:fs/promises';
 import { Readable } from 'node:stream';
@@ -16,7 +17,7 @@ import type { VolumeEngine } from './engine.js';
 import type { Staging } from './staging.js';
 import { entriesOf, explained, placeOf, TreeDigest, unlessGone, type Path } from './tree.js';
 
-/** Linux opens no longer path (limits.h). */
+/** The longest path that Linux opens (limits.h). */
 const PATH_MAX = 4096;
 
 export function receiverCalls(
@@ -48,7 +49,7 @@ export async function applyPass(
   upload: Readable,
   { last, signal, clock }: { last: boolean; signal: AbortSignal; clock: Clock },
 ): Promise<string> {
-  // The connection must outlast a failure, since it carries the reason.
+  // The connection must stay open after a failure, since it carries the error response.
   const pieces = upload.iterator({ destroyOnReturn: false }) as AsyncIterableIterator<Buffer>;
   const archive = Readable.from(await afterRemovals(top, pieces), { objectMode: false });
   await unpackInto(top, archive, clock);
@@ -56,7 +57,7 @@ export async function applyPass(
   return digest;
 }
 
-/** Removes the paths at the beginning of an upload, and returns the rest. */
+/** Removes the paths that are listed at the beginning of an upload, and returns the rest of the upload. */
 async function afterRemovals(top: string, pieces: AsyncIterableIterator<Buffer>): Promise<AsyncIterable<Buffer>> {
   let rest = Buffer.alloc(0);
   for (;;) {
@@ -88,7 +89,7 @@ async function remove(top: string, path: Path): Promise<void> {
   await rm(placeOf(top, path), { recursive: true }).catch(unlessGone);
 }
 
-/** Returns the digest of the tree. Before the last pass, removes its symbolic links. */
+/** Returns the digest of the tree. Unless this is the last pass, also removes the tree's symbolic links. */
 async function inspect(top: string, last: boolean, signal: AbortSignal): Promise<string> {
   const digest = new TreeDigest();
   for await (const entry of entriesOf(top, signal)) {

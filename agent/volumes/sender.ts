@@ -1,7 +1,8 @@
 /**
- * The old node's side of a move (model/volume/calls/transfer.ts).
+ * The sending node's side of a volume move (model/volume/calls/transfer.ts). Each pass scans the volume, and sends what
+ * has changed since the previous pass. The last pass runs while the tasks are stopped.
  *
- * Owns: for each volume that moves, the state of its files at the last pass. Never: changes a volume.
+ * Owns: for each volume that is moving, the manifest of its files at the previous pass. Never: changes a volume.
  */
 import { Readable } from 'node:stream';
 import { flush, folderOf, packList, type EngineVolume, type Folder } from '../../engine/archives/volume-folder.js';
@@ -21,7 +22,7 @@ interface Sending {
   staging: string;
   folder: Folder;
   volume: EngineVolume;
-  /** The state that the other node has. */
+  /** The manifest of what the receiving node has. */
   sent?: Manifest;
   scanned?: { manifest: Manifest; difference: Difference; last: boolean } | undefined;
   cancelExpiry: Cancel;
@@ -71,7 +72,8 @@ export class Sender {
     const sending = this.#find(transfer) ?? (await this.#begin(transfer, last));
     const { path } = sending.folder;
     const settled = last ? Infinity : this.#clock.now() - limits.file_time_step_ms;
-    // A write to a mapped file changes its times only if the page was written to the disk since the write before.
+    // Flush first: a write to a memory-mapped file changes the file's times only if the page was written to disk since
+    // the previous write.
     await (last ? this.#checkAtRest(transfer.volume) : flush(this.#clock, path));
     const manifest = await manifestOf(entriesOf(path, signal), settled);
     const difference = await differenceOf(sending.sent, manifest, last);
@@ -81,7 +83,7 @@ export class Sender {
   }
 
   async #begin({ volume: name, staging }: Transfer, last: boolean): Promise<Sending> {
-    // After a restart, this node no longer knows what the other one has.
+    // After a restart, this node no longer knows what the receiving node has.
     if (last) throw swarmError('MOVE_FORGOTTEN', {});
     const { engine } = this.#work;
     const volume = await engine.named(name);
@@ -109,7 +111,7 @@ export class Sender {
     const sending = this.#sendings.get(volume);
     return sending?.staging === staging ? sending : undefined;
   }
-  /** A leader that fails closes no transfer. */
+  /** Forgets an idle transfer after a timeout, since a leader that fails does not close its transfers. */
   #keep(transfer: Transfer, sending: Sending): void {
     if (this.#find(transfer))
       sending.cancelExpiry = this.#clock.after(limits.staging_idle_ms, () => this.#forget(transfer));
@@ -125,7 +127,7 @@ async function send(pieces: AsyncIterable<Buffer>, download: CallContext['downlo
   for await (const piece of pieces) await download(piece);
 }
 
-/** Yields one pass, in the form of `transfer-send`. */
+/** Yields one pass in the format of `transfer-send`: the paths to remove, a zero byte, and a tar archive. */
 export async function* packPass(
   folder: Folder,
   { removed, sent }: Difference,

@@ -1,8 +1,9 @@
 /**
- * The staging volumes of this node (model/volume/calls/staging.ts).
+ * Manages this node's staging volumes (model/volume/calls/staging.ts). A staging volume receives the data of a move or
+ * a restore. No task sees it until it is complete and is "adopted": its data replaces the data of the real volume.
  *
- * Owns: the volumes with STAGING_LABEL, and all containers that have one.
- * Never: removes one that a call uses.
+ * Owns: the volumes with STAGING_LABEL, and all containers that mount such a volume.
+ * Never: removes a staging volume that a call is using.
  */
 import type { EngineVolume } from '../../engine/archives/volume-folder.js';
 import { checkNewVolumeName } from '../../engine/archives/volume-name.js';
@@ -18,7 +19,7 @@ import { Adoption } from './adoption.js';
 import { tidying, type VolumeEngine } from './engine.js';
 import type { VolumeWork } from './work.js';
 
-/** Label of a staging volume: the name of the volume that its data is for. */
+/** Label of a staging volume. Its value is the name of the volume that the data is for. */
 const STAGING_LABEL = 'com.docker.swarm.staging-for';
 
 export interface StagingNames {
@@ -27,16 +28,16 @@ export interface StagingNames {
 }
 
 export class Staging {
-  /** Resolves when the removals that have begun by themselves have ended. */
+  /** Resolves when the removals that run in the background have finished. */
   swept = Promise.resolve();
   readonly #work: VolumeWork;
   readonly #engine: VolumeEngine;
   readonly #adoption: Adoption;
   readonly #clock: Clock;
   readonly #log: Log;
-  /** Names of the staging volumes that a call uses. */
+  /** Names of the staging volumes that a call is using. */
   readonly #used = new Set<string>();
-  /** Those that wait for their next call, each with the timer of its removal. */
+  /** The staging volumes that wait for their next call, each with the timer for its removal. */
   readonly #idle = new Map<string, Cancel>();
 
   constructor(work: VolumeWork, { clock, log }: { clock: Clock; log: Log }) {
@@ -66,7 +67,10 @@ export class Staging {
     };
   }
 
-  /** The data is in place already. Without the record, all of it counts as written by tasks, which loses nothing. */
+  /**
+   * Writes the list of the volume's project files. A failure is only logged: the data is already in place, and without
+   * the record all of it counts as written by tasks, which loses nothing.
+   */
   async #keepSeed(name: string, seed: MovedSeed): Promise<void> {
     try {
       const volume = await this.#engine.named(name);
@@ -77,8 +81,8 @@ export class Staging {
   }
 
   /**
-   * Creates an empty staging volume, and runs `fill`, which must leave the data on the disk. Removes the volume if that
-   * fails. Those of earlier attempts go first, since they take space.
+   * Creates an empty staging volume, and runs `fill`, which must flush the data to disk. Removes the volume if that
+   * fails. The staging volumes of earlier attempts are removed first, since they take space.
    */
   async fill<Result>(names: StagingNames, fill: (volume: EngineVolume) => Promise<Result>): Promise<Result> {
     checkNewVolumeName(names.staging);
@@ -101,7 +105,10 @@ export class Staging {
     });
   }
 
-  /** Reverts interrupted adoptions, and begins to remove what an earlier swarmd has left. Must precede all tasks. */
+  /**
+   * Reverts interrupted adoptions, and starts removing the staging volumes that an earlier swarmd has left. Must run
+   * before any task starts.
+   */
   async removeLeft(): Promise<void> {
     for (const volume of await this.#engine.local({ label: STAGING_LABEL })) {
       if (this.#used.has(volume.Name) || this.#idle.has(volume.Name)) continue;
@@ -138,7 +145,7 @@ export class Staging {
       if (labels?.[STAGING_LABEL] === volume && !this.#used.has(name)) await this.#remove(name);
   }
 
-  /** Removes a volume in the background, since a large one takes long. After a failure, `removeLeft` tries again. */
+  /** Removing a large volume takes long. After a failure, `removeLeftovers` tries again. */
   #sweep(name: string): void {
     this.#forget(name);
     this.swept = this.swept

@@ -1,4 +1,7 @@
-/** Tells managers what this node has under the names of volumes, and marks and removes volumes for them. */
+/**
+ * Handles the managers' calls to survey, mark and remove this node's volumes. A survey reports which volumes exist, and
+ * their size and last write. A "mark" is a random id that identifies the true (authoritative) copy of a volume.
+ */
 import { existsSync } from 'node:fs';
 import { lstat, readdir } from 'node:fs/promises';
 import { isPlain, hasDriver, type EngineVolume } from '../../engine/archives/volume-folder.js';
@@ -18,7 +21,10 @@ import type { VolumeWork } from './work.js';
 const BLOCK_BYTES = 512;
 const SEPARATOR = Buffer.from('/');
 
-/** `isWritten`: false for a volume that has only the files of a project. It marks one that has got more. */
+/**
+ * `isWritten` returns false for a volume that holds only a project's files. It also marks a volume that has been
+ * written to since.
+ */
 export function surveyCalls(
   work: VolumeWork,
   clock: Clock,
@@ -47,8 +53,9 @@ export function surveyCalls(
       return { found: await Promise.all(present.filter(isWanted).map(find)), now };
     },
     'volume-mark': async ({ name, mark, replaces }) => {
-      // Writes so far are those of the true copy. If a later survey were the first to find them, it would mark the
-      // replaced copy again, which managers take for a split.
+      // Before removing the mark, record any writes so far, which were made to the true copy. If a later survey were
+      // the first to find them, it would mark the replaced copy again, and the managers would conclude that the copies
+      // have diverged.
       const replaced = mark === '' ? await engine.named(name) : undefined;
       if (replaced && readMark(replaced).mark) await isWritten(replaced).catch(explained);
       const marked = await work.mark(name, mark, replaces);
@@ -57,7 +64,7 @@ export function surveyCalls(
     },
     'volume-remove': async ({ name }) => {
       const users = await engine.containers({ volume: name }, true);
-      // The containers of ended tasks are only kept for their logs.
+      // The containers of terminated tasks are only kept for their logs, so they may be removed.
       const others = users.filter((user) => !ENDED.has(user.State) || !isOfTask(user));
       if (others.length > 0) throw inUse(name, others);
       for (const { Id: id } of users) await engine.removePlaceholder(id);
@@ -72,12 +79,12 @@ const ENDED = new Set(['exited', 'dead']);
 async function findingOf(volume: EngineVolume, isLate: () => boolean): Promise<VolumeFinding> {
   const stack = readCreator(volume.Labels);
   const known = { shared: hasDriver(volume), ...readMark(volume), ...(stack && { stack }) };
-  // A folder that only the engine can reach may have any data.
+  // A folder that only the engine can access may contain any data.
   if (!isPlain(volume) || !existsSync(volume.Mountpoint)) return { ...known, empty: false, modified: 0 };
   return { ...known, ...(await scan(volume.Mountpoint, isLate)) };
 }
 
-/** Reads the folder's tree, upper levels first, until it is too late. Names are bytes, since they may be no UTF-8. */
+/** Scans the folder breadth-first, until the timeout. Names are buffers, since they may not be valid UTF-8. */
 async function scan(top: string, isLate: () => boolean): Promise<Omit<VolumeFinding, 'shared'>> {
   const found = { empty: true, modified: 0 };
   let bytes = 0;
@@ -89,7 +96,8 @@ async function scan(top: string, isLate: () => boolean): Promise<Omit<VolumeFind
       const path = Buffer.concat([folder, SEPARATOR, name]);
       const stats = await lstat(path).catch(unlessGone);
       if (stats?.isDirectory()) folders.push(path);
-      // A write sets both times. `touch` can set the first to any time, and `chown` sets only the second.
+      // Use the earlier of mtime and ctime. A write sets both, but `touch` can set mtime to any time, and `chown` sets
+      // only ctime.
       found.modified = Math.max(found.modified, Math.floor(Math.min(stats?.mtimeMs ?? 0, stats?.ctimeMs ?? 0)));
       bytes += (stats?.blocks ?? 0) * BLOCK_BYTES;
     }

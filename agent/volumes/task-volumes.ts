@@ -1,4 +1,4 @@
-/** Reads from the engine which anonymous volumes the container of a task has. */
+/** Inspects a task's container to find its anonymous volumes. */
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { EngineClient } from '../../engine/client.js';
@@ -19,7 +19,7 @@ interface Inspected {
 
 export interface TaskVolume {
   name: string;
-  /** On this host. */
+  /** The volume's folder on this host. */
   folder: string;
   target: string;
 }
@@ -28,15 +28,18 @@ export interface TaskVolumes extends Life {
   service: string;
   slot: string;
   labels: Record<string, string>;
-  /** Undefined: it runs. */
+  /** Undefined while the container runs. */
   endedAt: Millis | undefined;
   /** Empty if the container has never run. */
   anonymous: TaskVolume[];
-  /** Anonymous volumes of earlier tasks, which this one mounts by their names. */
+  /** Anonymous volumes of earlier tasks, which this task mounts by their names. */
   adopted: TaskVolume[];
 }
 
-/** Undefined: there is no such container of a task. Leaves out the volumes that only the engine can reach. */
+/**
+ * Returns undefined if there is no such container, or it belongs to no task. Leaves out the volumes that only the
+ * engine can access.
+ */
 export async function taskVolumes(engine: Pick<EngineClient, 'find'>, id: string): Promise<TaskVolumes | undefined> {
   const found = await engine.find<Inspected>(`/containers/${id}/json`);
   const labels = found?.Config.Labels ?? {};

@@ -1,10 +1,10 @@
-/** Reads the tree of a volume's folder. */
+/** Walks the file tree of a volume's folder, and computes its digest. */
 import { createHash } from 'node:crypto';
 import type { BigIntStats } from 'node:fs';
 import { lstat, readdir } from 'node:fs/promises';
 import { swarmError } from '../../lib/errors.js';
 
-/** Begins with ".". Has one character for each byte, since a name may be no UTF-8. */
+/** A relative path that begins with ".". It has one character for each byte, since a name may not be valid UTF-8. */
 export type Path = string;
 
 export interface Entry {
@@ -12,18 +12,18 @@ export interface Entry {
   stats: BigIntStats;
 }
 
-/** Entries that are read at a time. The threads that read them also write the raft log. */
+/** The number of entries that are read at a time. It is small because the same threads also write the raft log. */
 const BATCH = 32;
 
 export const placeOf = (top: string, path: Path): Buffer =>
   Buffer.concat([Buffer.from(`${top}/`), Buffer.from(path, 'latin1')]);
 
-/** Whether `entriesOf` yields `a` before `b`. */
+/** Whether `walkTree` yields `a` before `b`. */
 export const isBefore = (a: Path, b: Path): boolean => a.replaceAll('/', '\0') < b.replaceAll('/', '\0');
 
 /**
- * Yields the top folder and all that is in it, each folder directly before its content. Leaves out sockets, which no
- * archive can have.
+ * Yields the folder `top` and everything in it, each folder directly before its content. Leaves out sockets, which an
+ * archive cannot contain.
  */
 export async function* entriesOf(top: string, signal: AbortSignal): AsyncGenerator<Entry> {
   yield { path: '.', stats: await lstat(top, { bigint: true }) };
@@ -46,22 +46,25 @@ async function* contentOf(top: string, folder: Path, signal: AbortSignal): Async
   }
 }
 
-/** Tasks remove and replace files while they are read. */
+/** Ignores the errors for a path that has vanished, since tasks remove and replace files while they are read. */
 export function unlessGone(error: NodeJS.ErrnoException): undefined {
   if (error.code === 'ENOENT' || error.code === 'ENOTDIR') return undefined;
   throw error;
 }
 
-/** Throws a failure of the file system as an error for users, and any other as it is. */
+/** Rethrows a file system error as MOVE_FILES_FAILED, and any other error unchanged. */
 export function explained(error: unknown): never {
   if (!(error instanceof Error && 'syscall' in error)) throw error;
   throw swarmError('MOVE_FILES_FAILED', { detail: error.message }, { cause: error });
 }
 
-/** The times that every file system can store, in seconds. */
+/** The latest time that every file system can store, in seconds. */
 const TIME_MAX = 2 ** 31 - 1;
 
-/** Is the same for a tree and its copy, on any file system and with any owners. */
+/**
+ * A digest of names, kinds, sizes and times. It is the same for a tree and its copy, on any file system and with any
+ * owners.
+ */
 export class TreeDigest {
   readonly #hash = createHash('sha256');
 

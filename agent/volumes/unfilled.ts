@@ -1,15 +1,15 @@
 /**
- * The volumes that a failed copy has left without their data. Each has a mark on its engine: an empty volume, whose
- * labels say where the data is. It outlasts restarts, and `docker system prune`, which removes containers. But `docker
- * volume prune --all` removes it, and the data too. Whoever removes the mark decides that tasks may use the volume as
- * it is.
+ * Tracks "unfilled" volumes: volumes that a failed copy has left without their data. Each has a marker in the engine:
+ * an empty volume whose labels say where the data is. The marker survives restarts, and `docker system prune`, which
+ * removes containers. But `docker volume prune --all` removes the marker, and the data too. Whoever removes the marker
+ * decides that tasks may use the volume as it is.
  */
 import { swarmError } from '../../lib/errors.js';
 import type { VolumeEngine } from './engine.js';
 
-/** Label of a mark: name of the volume that lacks its data. */
+/** Label of a marker: the name of the volume that lacks its data. */
 const UNFILLED_LABEL = 'com.docker.swarm.unfilled-volume';
-/** Label of a mark: the `Unfilled` object in JSON. */
+/** Label of a marker: `UnfilledVolumeDetails` as JSON. */
 const DETAILS_LABEL = 'com.docker.swarm.unfilled-details';
 
 export interface Unfilled {
@@ -31,7 +31,7 @@ export class UnfilledVolumes {
     this.#engine = engine;
   }
 
-  /** Reads the marks of the engine. */
+  /** Loads the markers from the engine. */
   async look(): Promise<void> {
     const marks = await this.#engine.local({ label: UNFILLED_LABEL });
     this.#known.clear();
@@ -41,7 +41,7 @@ export class UnfilledVolumes {
 
   async add(volume: string, unfilled: Unfilled): Promise<void> {
     const Labels = { [UNFILLED_LABEL]: volume, [DETAILS_LABEL]: JSON.stringify(unfilled) };
-    await this.remove(volume); // the mark of an earlier copy has other labels
+    await this.remove(volume); // an earlier marker has other labels
     await this.#engine.create({ Name: markOf(volume), Labels });
     this.#known.set(volume, unfilled);
   }
@@ -51,7 +51,7 @@ export class UnfilledVolumes {
     this.#known.delete(volume);
   }
 
-  /** Returns undefined if the volume has its data, or if somebody has removed the mark. */
+  /** Returns undefined if the volume has its data, or if somebody has removed the marker. */
   async find(volume: string): Promise<Unfilled | undefined> {
     if (this.#known.has(volume) && !(await this.#engine.named(markOf(volume)))) this.#known.delete(volume);
     return this.#known.get(volume);

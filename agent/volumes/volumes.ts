@@ -1,6 +1,7 @@
 /**
- * Sends and receives volumes of this node as archives: tar files whose first entry is the volume's own folder, "./".
- * This host's tar packs and unpacks them if it can reach the volume. Otherwise the engine does.
+ * Sends and receives this node's volumes as archives, for `swarm volume cp`. An archive is a tar file whose first entry
+ * is the volume's own folder, "./". This host's tar packs and unpacks archives if it can access the volume. Otherwise
+ * the engine does, through a placeholder container that mounts the volume.
  */
 import type { Readable, Writable } from 'node:stream';
 import { finished as ended } from 'node:stream/promises';
@@ -34,7 +35,7 @@ interface Upload {
   replace: boolean;
   labels: Record<string, string>;
   archive: Readable;
-  /** Whether the client still waits. If not, the old data stays. */
+  /** Whether the client is still waiting. If not, the old data is kept. */
   isAwaited: () => boolean;
 }
 
@@ -53,7 +54,7 @@ export class Volumes {
     this.#random = random;
   }
 
-  /** Ends all copies as if the power failed, so that the next Volumes for this engine can finish them. */
+  /** Aborts all copies as if the power had failed, so that the next instance for this engine can finish them. */
   close(): void {
     this.#engine.close();
   }
@@ -75,7 +76,7 @@ export class Volumes {
     };
     await check();
     await this.work.holding(name, async (container) => {
-      await this.work.check(name); // from here on, a copy to the volume finds this container before it removes data
+      await this.work.check(name); // again: from now on, an incoming copy finds our container before it removes data
       const folder = await folderOf(this.#engine.client, volume, container);
       const archive = folder
         ? packed(folder, { mayChange: live, check })
@@ -106,7 +107,7 @@ export class Volumes {
     return this.work.copying(() => this.#alone(name, copy));
   }
 
-  /** Refuses a second copy to the same volume at the same time, since one of the two would be lost. */
+  /** Refuses a second concurrent copy to the same volume, since one of the two would be lost. */
   async #alone<Result>(name: string, copy: () => Promise<Result>): Promise<Result> {
     if (this.#awaiting.has(name)) throw swarmError('VOLUME_AWAITED', { name });
     this.#awaiting.add(name);
@@ -124,17 +125,18 @@ export class Volumes {
     return { folder: content.folder };
   }
 
-  /** Unpacks the archive into a new volume, and puts the result in the place of the old one. */
+  /** Unpacks the archive into a temporary volume, and then replaces the target volume's data with it. */
   async #fill(name: string, { labels, replace, archive, isAwaited }: Upload): Promise<Received> {
-    // This name protects the volume, which may hold the only copy: `docker volume prune`
-    // deletes unused anonymous volumes.
+    // The volume gets a name because it may hold the only copy of the data, and `docker volume prune` deletes unused
+    // anonymous volumes.
     const from = `copy-${newId(this.#random)}`;
     const fill = async (container: string): Promise<Received & { next: Next }> => {
-      const volume = await this.#engine.create({ Name: from }); // exists, since the container has it
+      const volume = await this.#engine.create({ Name: from }); // exists, since the container mounts it
       const content = await opened(archive, PLACE);
       const { folder: inside } = content;
       const folder = await folderOf(this.#engine.client, volume, container);
-      // An archive contains the users of containers. If they have other ids on this host, only the engine knows these.
+      // An archive contains the user ids that containers see. If the engine remaps users, only the engine knows their
+      // ids on this host.
       if (folder && !folder.root) await unpackInto(folder.path, content.plain, this.#clock);
       else await this.#engine.unpack(container, content);
       await flush(this.#clock, folder?.path);
@@ -153,7 +155,7 @@ export class Volumes {
     return received;
   }
 
-  /** `isNew`: the target was created for this copy. */
+  /** Swaps the folders. `isNew` means that the target was created for this copy, so it is removed after a failure. */
   async #exchange(folder: string, { Name: name, Mountpoint: place }: EngineVolume, isNew: boolean): Promise<void> {
     try {
       await exchange(folder, place, this.#clock);
@@ -174,7 +176,7 @@ export class Volumes {
     return volume;
   }
 
-  /** Removes the containers of ended tasks that have the volume. They are only kept for their logs. */
+  /** Removes the containers of terminated tasks that mount the volume. They are only kept for their logs. */
   async #removeEnded(volume: string): Promise<void> {
     const ended = await this.#engine.containers({ volume }, true);
     const others = ended.filter((user) => !isOfTask(user));
@@ -183,8 +185,8 @@ export class Volumes {
   }
 
   /**
-   * Throws IN_USE. The message suggests to scale services down, since a task whose
-   * container is stopped gets another one.
+   * Throws IN_USE. The message suggests stopping the services, since a task whose container is stopped is just
+   * replaced.
    */
   async #refuseUsed(name: string, more = ''): Promise<void> {
     const users = await this.#engine.containers({ volume: name });

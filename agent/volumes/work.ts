@@ -1,17 +1,18 @@
 /**
- * Keeps the data of volumes safe during a copy, and after one that was interrupted. A placeholder, which is a container
- * that never starts, mounts each volume so that nobody removes it. It also records on the disk which volume is useless
- * if the power fails, or if swarmd or the engine ends:
+ * Keeps the data of volumes safe during a copy, and after an interrupted copy. New data is first written to a temporary
+ * volume. A "placeholder", which is a container that never starts, mounts each volume so that nobody removes it. The
+ * placeholder's labels and name also record on disk which volume can be discarded if the power fails, or if swarmd or
+ * the engine stops:
  *
- * - At first, this is the new volume, because it has only a part of the data.
- * - If swarmd can access the folders of both volumes, it swaps them. After that, the new volume is useless because it
- *   contains the old data.
- * - Otherwise the container gets another name when the new volume is complete. Then the old volume is useless. It is
- *   removed and filled with the new data, again from the start after each interruption. The container's first name
- *   returns after that. Until then, tasks and other copies wait for the volume.
+ * - At first, that is the temporary volume, because it has only a part of the data.
+ * - If swarmd can access the folders of both volumes, it swaps them. After that, the temporary volume can still be
+ *   discarded, because it contains the old data.
+ * - Otherwise the placeholder is renamed when the temporary volume is complete. Then the target volume can be
+ *   discarded. It is removed and refilled with the new data, from the start after each interruption. After that, the
+ *   placeholder gets its earlier name back. Until then, tasks and other copies wait for the volume.
  *
- * If the old volume cannot be filled, for example because the disk is full, an administrator decides
- * (unfilled.ts).
+ * If the target volume cannot be filled, for example because the disk is full, it is recorded as "unfilled", and an
+ * administrator decides (unfilled.ts).
  */
 import { existsSync, readdirSync } from 'node:fs';
 import { isOfTask, isOwn, newName } from '../../engine/own-containers.js';
@@ -27,14 +28,14 @@ import { inUse, PLACE, tidying, VolumeEngine, type Container, type VolumeClient 
 import { flush, isLocal, recoverExchange } from '../../engine/archives/volume-folder.js';
 import { opened } from '../../engine/archives/volume-root.js';
 
-/** Label of all these containers: the volume that is useless after the copy, or "". */
+/** Label of every placeholder: the name of the volume to discard after the copy, or "". */
 const HALF_LABEL = 'com.docker.swarm.half-volume';
 const PLACEHOLDER = { kind: 'placeholder', label: HALF_LABEL } as const;
-/** Label: the volume that gets the new data in the end. */
+/** Label of a placeholder: the name of the volume that gets the new data in the end. */
 const TARGET_LABEL = 'com.docker.swarm.copied-volume';
-/** Label: labels for that volume, in JSON. */
+/** Label of a placeholder: the labels for the target volume, as JSON. */
 const LABELS_LABEL = 'com.docker.swarm.copied-labels';
-/** End of the name of a container whose volume has all data, while its target does not. */
+/** The suffix of a placeholder's name while its temporary volume has all the data, and the target volume does not. */
 const COMPLETE = '-complete';
 
 type Placeholder = Pick<Container, 'Id' | 'ImageID' | 'Labels'>;
@@ -46,20 +47,20 @@ export interface Target {
 }
 
 /**
- * What to do with a new volume after it was filled: remove it, keep it, or put its data in the place of a volume that
- * only the engine can reach.
+ * What to do with a temporary volume after it was filled: remove it, keep it, or copy its data over a target volume
+ * that only the engine can access.
  */
 export type Next = 'remove' | 'keep' | 'replace';
 
 export class VolumeWork {
   readonly engine: VolumeEngine;
-  /** Resolves when the last attempt to finish or remove what copies have left has ended. */
+  /** Resolves when the last attempt to finish or remove the leftovers of earlier copies has ended. */
   finished = Promise.resolve();
   readonly #unfilled: UnfilledVolumes;
   readonly #clock: Clock;
   readonly #random: Random;
   readonly #log: Log;
-  /** Number of copies that are running, and of attempts to finish earlier ones. */
+  /** The number of running copies, plus running attempts to finish earlier copies. */
   #running = 0;
   #looked = Promise.resolve();
   /** Volumes that may have only a part of their data. */
@@ -74,7 +75,7 @@ export class VolumeWork {
     this.#log = log;
   }
 
-  /** Runs a copy, after a look at what earlier ones have left. */
+  /** Runs a copy, after a scan for the leftovers of earlier copies. */
   copying<Result>(copy: () => Promise<Result>): Promise<Result> {
     const looked = this.removeLeft();
     return this.#counted(async () => {
@@ -91,7 +92,10 @@ export class VolumeWork {
     }
   }
 
-  /** Throws VOLUME_AWAITED or VOLUME_UNFILLED if the volume may have only a part of its data, and VOLUME_MISSING. */
+  /**
+   * Checks that a volume may be used. Throws VOLUME_AWAITED or VOLUME_UNFILLED if it may have only a part of its data.
+   * With `mustExist`, throws VOLUME_MISSING unless it is the copy with `mark`.
+   */
   async check(name: string, { mustExist = false, mark }: Expected = {}): Promise<void> {
     const unfilled = await this.findUnfilled(name);
     if (unfilled) throw unfilledError(name, unfilled);
@@ -99,14 +103,17 @@ export class VolumeWork {
     const volume = await this.engine.named(name);
     if (!isSameCopy(volume && readMark(volume), mark)) throw swarmError('VOLUME_MISSING', { name });
   }
-  /** As the call `volume-mark`. Returns undefined if there is no such volume. */
+  /**
+   * Writes the volume's mark, the id that identifies the authoritative copy. With `replaces`, writes only if that is
+   * the current mark. Returns undefined if there is no such volume.
+   */
   async mark(name: string, mark: string, replaces?: string): Promise<Marked | undefined> {
     const volume = await this.engine.named(name);
     return volume && this.#marking.run(() => writeMark(volume, mark, replaces));
   }
   /** Returns where the data is if a failed copy has left the volume without it. Throws VOLUME_AWAITED. */
   async findUnfilled(volume: string): Promise<Unfilled | undefined> {
-    // If the engine went away during the last attempt to fill it, this starts the next one.
+    // If the engine became unreachable during the last attempt to fill the volume, start the next attempt.
     if (this.#partial.has(volume)) await Promise.allSettled([this.removeLeft()]);
     if (this.#partial.has(volume)) throw swarmError('VOLUME_AWAITED', { name: volume });
     return this.#unfilled.find(volume);
@@ -133,7 +140,10 @@ export class VolumeWork {
     );
   }
 
-  /** Creates the volume `from`, and runs `fill` while a placeholder mounts it. Throws VOLUME_NOT_FILLED. */
+  /**
+   * Creates the temporary volume `from`, and runs `fill` while a placeholder mounts it. Then does what the result's
+   * `next` says. Throws VOLUME_NOT_FILLED.
+   */
   filling<Result extends { next: Next }>(
     from: string,
     { name, labels }: Target,
@@ -163,7 +173,8 @@ export class VolumeWork {
     });
   }
   /**
-   * Returns the error if it fails. The result of a copy does not depend on this, and a later `removeLeft` tries again.
+   * Returns the error instead of throwing it. The result of a copy does not depend on cleanup, and a later
+   * `removeLeftovers` tries again.
    */
   async #tidy(tidy: () => Promise<void>): Promise<unknown> {
     try {
@@ -183,18 +194,18 @@ export class VolumeWork {
     }
   }
 
-  /** Records whether the volume of the container is complete while its target is not. */
+  /** Records in the placeholder's name whether its volume is complete while its target is not. */
   async #mark({ Id: id, Labels: labels }: Placeholder, end: typeof COMPLETE | ''): Promise<void> {
     await this.engine.rename(id, `${labels[HALF_LABEL]}${end}`);
-    await flush(this.#clock); // the data that is useless now is removed next, and may be on another disk than the container
+    await flush(this.#clock); // the disposable data is removed next, and may be on another disk than the container
   }
 
-  /** Puts a complete copy in the place of its target. Throws VOLUME_NOT_FILLED. */
+  /** Replaces the target's data with the complete temporary volume. Throws VOLUME_NOT_FILLED. */
   async #finish(placeholder: Placeholder): Promise<void> {
     const { [HALF_LABEL]: from = '', [TARGET_LABEL]: to = '' } = placeholder.Labels;
     const refill = (): Promise<void> => this.#refill(to, placeholder);
     try {
-      await refill().catch(refill); // if the engine was restarted meanwhile, the second attempt succeeds
+      await refill().catch(refill); // retry once, in case the engine was restarted
     } catch (cause) {
       throw swarmError('VOLUME_NOT_FILLED', { name: to, why: messageOf(cause), from }, { cause });
     }
@@ -217,12 +228,12 @@ export class VolumeWork {
   hasData(volume: string): Promise<void> {
     return this.#unfilled.remove(volume);
   }
-  /** Fills a volume from the start, whatever an earlier attempt has left. */
+  /** Fills a volume from scratch, whatever an earlier attempt has left. */
   async #fill({ name, labels }: Target, image: string, unpack: (container: string) => Promise<void>): Promise<void> {
     await this.#clear(name);
     await this.engine.create({ Name: name, Labels: labels });
     await this.#holding(name, image, unpack);
-    await this.#idleUsersOf(name); // a container that has started meanwhile found only a part of the data
+    await this.#idleUsersOf(name); // throws if a container has started meanwhile, on partial data
     await flush(this.#clock);
   }
   async #clear(volume: string): Promise<void> {
@@ -230,8 +241,8 @@ export class VolumeWork {
     await this.engine.remove(volume);
   }
   /**
-   * Returns the containers that only mount the volume: those of copies, and of tasks that wait for it. Throws IN_USE if
-   * others have it.
+   * Returns the containers that mount the volume without using it: placeholders, and the containers of tasks that have
+   * not started. Throws IN_USE if any other container mounts it.
    */
   async #idleUsersOf(volume: string): Promise<Container[]> {
     const users = await this.engine.containers({ volume }, true);
@@ -243,13 +254,14 @@ export class VolumeWork {
   }
 
   /**
-   * Keeps the new data in its own volume, and lets an administrator decide: another attempt could fill the disk again,
-   * or replace what containers have written meanwhile. If the engine has gone, this fails. Then tasks still wait for
-   * the volume, and `removeLeft` tries again.
+   * Keeps the new data in the temporary volume, and lets an administrator decide: another attempt could fill the disk
+   * again, or replace what containers have written meanwhile. Fails if the engine is unreachable. Then tasks still wait
+   * for the volume, and `removeLeftovers` tries again.
    */
   async #giveUp({ Id: id, Labels: labels }: Placeholder, { cause }: Error): Promise<void> {
     const { [HALF_LABEL]: from = '', [TARGET_LABEL]: to = '' } = labels;
-    // It may have only a part of the old data, or of the new. The mark may need the space.
+    // Remove the target, which may have only a part of the old or the new data. The marker that records the failure may
+    // need the space.
     await this.#clear(to).catch((reason: unknown) => {
       if (hasCode(reason, 'ENGINE_UNREACHABLE')) throw reason;
     });
@@ -261,8 +273,9 @@ export class VolumeWork {
   }
 
   /**
-   * Looks for what copies have left that ended with the node's power, its swarmd or its engine, and begins to finish or
-   * remove it. After that, `check` knows the volumes that are not filled yet. Must be called before a task starts.
+   * Scans for the leftovers of copies that were interrupted by a power failure or a stop of swarmd or the engine, and
+   * starts to finish or remove them. After that, `check` knows which volumes are not filled yet. Must be called before
+   * any task starts.
    */
   removeLeft(): Promise<void> {
     if (this.#running === 0) this.#looked = this.#counted(() => this.#look());
@@ -274,19 +287,22 @@ export class VolumeWork {
     this.#partial.clear();
     for (const { Labels: labels } of complete) this.#partial.add(labels[TARGET_LABEL] ?? '');
     await this.#unfilled.look();
-    // An engine removes no volume that a container uses. So first go those that only read one.
+    // An engine removes no volume that a container uses. So first remove the placeholders that only read a volume.
     for (const { Id: id } of others.filter(isReader)) await this.#alone(() => this.engine.removePlaceholder(id));
     const useless: Placeholder[] = [];
     for (const placeholder of others.filter((one) => !isReader(one)))
       if (await this.#alone(() => this.#recover(placeholder))) useless.push(placeholder);
     this.finished = this.#counted(async () => {
-      // The complete copies may need the space of the useless ones.
+      // Remove the disposable volumes first, since finishing the complete copies may need their space.
       for (const placeholder of useless) await this.#tidy(() => this.#remove(placeholder));
       for (const placeholder of complete) await this.#tidy(() => this.#end(placeholder));
       await Promise.allSettled(left.map(({ ImageID: image }) => this.engine.removeImage(image)));
     });
   }
-  /** Returns whether the work succeeded. A failure concerns one volume only, unless the engine is gone. */
+  /**
+   * Returns whether the work succeeded. Throws only if the engine is unreachable, since any other failure affects just
+   * one volume.
+   */
   async #alone(work: () => Promise<void>): Promise<boolean> {
     const error = await this.#tidy(work);
     if (hasCode(error, 'ENGINE_UNREACHABLE')) throw error;
@@ -306,27 +322,29 @@ export class VolumeWork {
   /** Completes or reverts an exchange of two folders that was interrupted. */
   async #recover({ Id: id, Labels: { [TARGET_LABEL]: name = '' } }: Placeholder): Promise<void> {
     const target = name === '' ? undefined : await this.engine.named(name);
-    // Only folders of this host were exchanged. That of another engine may have the same path.
+    // Only folders on this host are ever swapped. The folder of an engine on another host may have the same path.
     if (!target || !(await isLocal(this.engine.client, id))) return;
     const { Mountpoint: folder } = target;
     await recoverExchange(folder);
-    // The copy has created this volume and never filled it. In an empty volume, a database would start from scratch.
+    // An empty target was created by the copy and never filled. Remove it, since a database would start from scratch in
+    // it.
     if (existsSync(folder) && readdirSync(folder).length === 0) await this.engine.removeUnused(name);
   }
 
-  /** Removes a complete copy after its target was filled. */
+  /** Removes a complete temporary volume after its target was filled. */
   async #removeComplete(placeholder: Placeholder): Promise<void> {
-    await this.#unfilled.remove(placeholder.Labels[TARGET_LABEL] ?? ''); // from an attempt that broke off
-    // Otherwise a later start would fill the target again.
+    await this.#unfilled.remove(placeholder.Labels[TARGET_LABEL] ?? ''); // left by an interrupted attempt
+    // Drop the suffix first, or a later start of swarmd would fill the target again.
     await this.#mark(placeholder, '').catch(() => this.engine.removePlaceholder(placeholder.Id));
     this.#partial.delete(placeholder.Labels[TARGET_LABEL] ?? '');
     await this.#remove(placeholder);
   }
-  /** Removes a container, and the volume that it calls useless. */
+  /** Removes a placeholder, and the volume that its label marks as disposable. */
   async #remove({ Id: id, ImageID: image, Labels: { [HALF_LABEL]: half = '' } }: Placeholder): Promise<void> {
     if (half === '') return this.engine.removePlaceholder(id);
-    // An engine removes no volume that a container uses. This container uses none, and makes the next start try again
-    // if this attempt is interrupted. A full disk may have no room for it.
+    // An engine removes no volume that a container uses, so the placeholder must go first. A second placeholder, which
+    // mounts nothing, makes the next start try again if this attempt is interrupted. A full disk may have no room for
+    // it.
     const [reminder] = await Promise.allSettled([this.#create(undefined, image, { [HALF_LABEL]: half })]);
     await this.engine.removePlaceholder(id);
     await tidying(

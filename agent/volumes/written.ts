@@ -1,4 +1,4 @@
-/** Tells what a task has written into a volume from what its image has brought there. */
+/** Measures what a task has written to a volume, as opposed to the files that were copied there from its image. */
 import { lstat, readdir } from 'node:fs/promises';
 import type { Millis } from '../../lib/clock.js';
 import { unlessGone } from './tree.js';
@@ -10,7 +10,7 @@ export interface Life {
 }
 
 export interface Written {
-  /** Also true if not all files were read. */
+  /** Also true if the scan timed out before all files were read. */
   isWritten: boolean;
   /** The size of the written files that were found. */
   bytes: number;
@@ -19,9 +19,9 @@ export interface Written {
 const SEPARATOR = Buffer.from('/');
 
 /**
- * The engine copies the image's files between the container's creation and its start, with their old times of
- * modification. So the task's files are those that were modified since the creation, or were born since the start, as by
- * `cp -p`. Neither applies to a `chown`. Empty files do not count: the engine creates such ones as mount points.
+ * The engine copies the image's files between the container's creation and its start, and keeps their old modification
+ * times. So the task's files are those that were modified since the creation, or were created since the start (as by
+ * `cp -p`). A `chown` changes neither time. Empty files do not count, since the engine creates them as mount points.
  */
 export async function writtenIn(top: string, { createdAt, startedAt }: Life, isLate: () => boolean): Promise<Written> {
   let bytes = 0;

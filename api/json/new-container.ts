@@ -26,6 +26,6 @@ const NEW_CONTAINER: Shape = {
   },
 };
 
-/** Returns the body for `exactText`. Throws BODY_UNREADABLE, REQUEST_UNFIT. */
+/** Parses the body so that `exactText` can serialize it again without loss. Throws BODY_UNREADABLE, REQUEST_UNFIT. */
 export const readNewContainer = (bytes: Buffer): NewContainer =>
   readShaped(NEW_CONTAINER, parseForEngine(bytes, parseExact));

@@ -20,7 +20,10 @@ const MAX_REPLICAS_SINCE = 40;
 const PIDS_SINCE = 41;
 const SWAP_SINCE = 52;
 
-/** Returns the requested specification with the stored values of newer options. `api`: the client's version. */
+/**
+ * Returns the requested specification, plus the stored values of the options that are newer than the client's
+ * `apiVersion`.
+ */
 export function withNewerFields(asked: ServiceSpecInput, stored: ServiceSpec, api: number): ServiceSpecInput {
   const { container_spec: container, placement, resources, ...template } = asked.task_template ?? {};
   const {
@@ -52,7 +55,7 @@ function withNewerLimits(
   const pids = api < PIDS_SINCE ? (limits?.pids ?? 0) : 0;
   const newer = {
     ...(pids > 0 && { limits: { pids, ...asked?.limits } }),
-    // Swap can only be set together with a limit of the memory.
+    // Swap can only be set together with a memory limit.
     ...(swap_bytes !== undefined && asked?.limits?.memory_bytes && { swap_bytes }),
     ...(memory_swappiness !== undefined && { memory_swappiness }),
   };

@@ -19,7 +19,10 @@ export const locateContainers: Route = async ({ cluster, query, call }) => {
   );
 };
 
-/** For `docker run --network NAME`: the engine has its own name for the network, once this node takes part in it. */
+/**
+ * For `docker run --network NAME`, translates the network's name: the engine has its own name for an overlay once this
+ * node has joined it.
+ */
 export const createContainer: Route = async (exchange) => {
   const { engine, request, response, url, asked, socket, call } = exchange;
   const bytes = await readBytes(request);
@@ -37,7 +40,8 @@ export const createContainer: Route = async (exchange) => {
 };
 
 /**
- * Only at this point, an engine notices that a network does not exist. In a swarm, Docker's message for that is longer.
+ * An engine only notices a missing network when the container starts. Its error is replaced with the longer message
+ * that Docker Swarm gives.
  */
 export const startContainer: Route = async (exchange) => {
   const { engine, request, host, url, asked, call } = exchange;
@@ -50,7 +54,7 @@ export const startContainer: Route = async (exchange) => {
   throw swarmError('NETWORK_NOT_FOUND', { name });
 };
 
-/** Replaces the networks' names by those in the engine. Returns whether any of them differ. */
+/** Replaces the networks' names in the request with their names in the engine. Returns whether any name has changed. */
 async function withNetworks(exchange: Exchange, { HostConfig: host, NetworkingConfig: networking }: NewContainer) {
   const endpoints = Object.entries(networking?.EndpointsConfig ?? {});
   const mode = host?.NetworkMode ?? '';

@@ -11,13 +11,13 @@ import { findNetwork } from '../../engine/overlays.js';
 import { filters, filtersText } from '../../engine/http/query.js';
 import { pass } from '../../engine/proxy/translated.js';
 
-/** The last version whose events name their subject twice, as old clients need it. */
+/** The last API version whose events also name their subject in legacy fields, which old clients need. */
 const TWICE_TOLD_UNTIL = 51;
 /**
- * Past and new events overlap by this time, since an engine starts to send a moment after it has accepted the request.
+ * Past and live events overlap by this time, since an engine starts to send shortly after it has accepted the request.
  */
 const OVERLAP: Millis = 100;
-/** Only the last of the past events can also come as new ones. */
+/** How many of the last past events are remembered for deduplication. Only those can arrive again as live events. */
 const OVERLAP_MAX = 5_000;
 
 export const streamEvents: Route = async (exchange) => {
@@ -32,7 +32,7 @@ export const streamEvents: Route = async (exchange) => {
   const url = eventsPath(await ofEngine(exchange, wanted));
   const early: Line[] = [];
   let earlyBytes = 0;
-  // Until the past events are sent, the new ones count as unread.
+  // Live events are buffered until the past events are sent, and count toward the limit of unread bytes.
   let tell = (line: Line): void => {
     early.push(line);
     if ((earlyBytes += line.bytes.length) > limits.api_unread_bytes_max) response.destroy();
@@ -62,7 +62,7 @@ export const streamEvents: Route = async (exchange) => {
   const write = (line: Line): void => send(response, format, line);
   tell = (line) => void (told.has(line.text) || write(line));
   early.splice(0).forEach(tell);
-  // For a moment, new events may repeat the last of the past ones. Later there are no duplicates to remove.
+  // For a short time, live events may repeat the last past events. After that, deduplication stops.
   stops.push(clock.after(OVERLAP * 10, () => (tell = write)));
   if (isPast) response.end();
   else if (until !== undefined) stops.push(clock.after(Math.max(0, until - clock.now()), () => response.end()));
@@ -88,13 +88,12 @@ interface Past {
   wanted: EventFilters;
   span: Span;
   format: Format;
-  /** The events of the engine. */
   local: readonly Line[];
 }
 
 /**
- * Sends the past events of both sources in chronological order, no faster than the client reads: those of the cluster
- * may span months. Returns the texts of the last ones.
+ * Sends the past events of the cluster and the engine in chronological order, with backpressure, since the cluster's
+ * events may span months. Returns the texts of the last events sent.
  */
 async function sendPast(
   { events, response, call }: Exchange,
@@ -130,7 +129,10 @@ function refuse(exchange: Exchange, answer: EngineReply, stops: readonly Cancel[
 const eventsPath = (wanted: EventFilters): string =>
   Object.keys(wanted).length > 0 ? `/events?filters=${encodeURIComponent(filtersText(wanted))}` : '/events';
 
-/** The engine has its own ids for the cluster's networks, and sometimes its own names. */
+/**
+ * Adds the engine's ids to the `network` filter: the engine has its own ids for the cluster's networks, and sometimes
+ * its own names.
+ */
 async function ofEngine({ overlays, call }: Exchange, wanted: EventFilters): Promise<EventFilters> {
   if (!wanted.network || !mayBeOfEngine(wanted)) return wanted;
   const here = await overlays.here(call.signal);
@@ -150,7 +152,9 @@ interface Format {
 const SEQUENCE = 'application/json-seq'; // RFC 7464
 const LINES: readonly string[] = ['application/jsonl', 'application/x-ndjson', 'application/json'];
 
-/** Returns the format of the stream. Since 1.52, the content type names it, and the client may choose it. */
+/**
+ * Returns the format of the stream. Since API 1.52, the content type names the format, and the client may choose it.
+ */
 function formatOf(accept: string, api: number): Format {
   if (api <= TWICE_TOLD_UNTIL) return { type: 'application/json' };
   const asked = accept.split(',').map((one) => (one.split(';')[0] ?? '').trim());
@@ -158,7 +162,7 @@ function formatOf(accept: string, api: number): Format {
   return { type: asked.find((one) => LINES.includes(one)) ?? 'application/jsonl' };
 }
 
-/** Disconnects a client that does not read, since its unread events take memory from all others. */
+/** Disconnects a client that does not read, since its unread events use memory that all clients share. */
 function send(response: ServerResponse, format: Format, line: Line): void {
   put(response, format, line);
   if (response.writableLength > limits.api_unread_bytes_max) response.destroy();
@@ -170,7 +174,10 @@ function put(response: ServerResponse, { mark }: Format, { bytes }: Line): void 
   response.write(bytes);
 }
 
-/** RFC 3339 has four digits for the year. No event or log line lies outside, so other times mean the same as these. */
+/**
+ * RFC 3339 has four digits for the year. No event or log line lies outside this range, so other times are clamped to
+ * it.
+ */
 const [EARLIEST, LATEST] = [parseTime('0000-01-01T00:00:00Z'), parseTime('9999-12-31T23:59:59Z')];
 
 /** Parses seconds since 1970 with a fraction, or a time in RFC 3339. Returns undefined for "". Throws INVALID_FIELD. */
@@ -183,7 +190,7 @@ export function moment(text: string): Millis | undefined {
   throw swarmError('INVALID_FIELD', { field: 'time', value: text, expected: 'seconds since 1970, or RFC 3339' });
 }
 
-/** Formats a time for engines. */
+/** Formats a time as the engine expects it: seconds since 1970, with nine decimals. */
 function seconds(at: Millis): string {
   const whole = Math.floor(at / 1000);
   return `${whole}.${String(Math.round(millisToNanos(at - whole * 1000))).padStart(9, '0')}`;

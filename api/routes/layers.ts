@@ -1,4 +1,7 @@
-/** The requests of model/image/layers.ts. Docker has none of them. */
+/**
+ * `/swarm/layers/…`: uploads an image to a manager layer by layer, and loads it on nodes. These routes are our
+ * extension of the Docker API; their types are in model/image/layers.ts.
+ */
 import { ok } from '../../engine/http/answer.js';
 import type { Cancel } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
@@ -22,7 +25,7 @@ export const receiveLayer: Route = async ({ cluster, request, params, query, cal
   } catch (error) {
     throw request.errored ? swarmError('CANCELLED', { why: 'the upload was broken off' }) : error;
   } finally {
-    // Some clients read an answer only after they have sent everything.
+    // Drains the request, since some clients read the response only after they have sent the whole body.
     void pieces.return?.().then(() => request.resume());
   }
 };
@@ -54,7 +57,7 @@ export const loadLayers: Route = async (exchange) => {
   return undefined;
 };
 
-/** Routers forget a connection that is silent while engines unpack a large image. */
+/** Sends empty lines while engines unpack a large image, since routers drop idle connections. */
 function keepAlive({ response, clock }: Exchange): Cancel {
   const beat = (): void => {
     response.write('\n');

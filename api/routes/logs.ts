@@ -1,4 +1,4 @@
-/** Logs of services and tasks, in the frames of the Docker API. */
+/** Logs of services and tasks, in the Docker API's multiplexed stream format. */
 import { rfc3339 } from '../../lib/clock.js';
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
 import type { LogLine } from '../../proto/gen/swarm/v1/LogLine.js';
@@ -7,7 +7,7 @@ import { flag } from '../../engine/http/query.js';
 import { moment } from './events.js';
 
 const STREAMS = { stdout: 1, stderr: 2, system: 3 } as const;
-/** Since this version, the content type shows whether there are frames. */
+/** Since this API version, the content type shows whether the stream is multiplexed. */
 const TYPED_SINCE = 42;
 
 interface Subject {
@@ -58,21 +58,22 @@ async function stream(exchange: Exchange, subject: Subject): Promise<undefined> 
   try {
     await reads().serviceLogs({ ref: subject.id, options, stack: null }, call, {
       write: ({ lines = [], notice = '', is_removed = false }) => {
-        // `docker container prune` removes the containers of ended tasks. Docker does not
-        // report them as missing either.
+        // `docker container prune` removes the containers of terminated tasks. Docker does not report them as missing
+        // either.
         if (notice !== '' && !is_removed) missing.push(notice);
         const stream = (lines as LogLine[]).map((line) => framed(STREAMS[line.stream], text(line), subject.tty));
         return response.write(Buffer.concat(stream));
       },
       onDrain: (listener) => response.once('drain', listener),
     });
-    // The docker command shows this as an error. It would also stop following, although the node may come back.
+    // Not while following: the docker command treats this frame as an error and would stop, although the node may come
+    // back.
     if (missing.length > 0 && !options.follow && !subject.tty) response.write(errorFrame(missing.join('; ')));
     response.end();
   } catch (error) {
     const reason = messageOf(error);
     if (!hasCode(error, 'CANCELLED')) exchange.log.info({ reason }, 'logs ended early');
-    // A regular end would mean that the logs are complete.
+    // Breaks the connection, since a clean end would tell the client that the logs are complete.
     if (subject.tty) response.destroy();
     else response.write(errorFrame(reason), () => response.destroy());
   }
@@ -88,7 +89,10 @@ function tailOf(text: string): number {
   throw swarmError('BODY_UNREADABLE', { problem: 'tail value must be a positive integer or "all"' });
 }
 
-/** Adds 8 bytes before the text: the stream, and the length. A terminal has only one stream, and no frames. */
+/**
+ * Prepends the 8-byte header with the stream's id and the text's length. The output of a terminal has only one stream,
+ * and no frames.
+ */
 function framed(stream: number, text: Buffer, tty: boolean): Buffer {
   if (tty) return text;
   const head = Buffer.alloc(8);

@@ -1,4 +1,7 @@
-/** `/networks`: the networks of the cluster and of this host's engine, in one list. */
+/**
+ * `/networks`: merges the cluster's overlay networks with the local networks of this host's engine. The bridges that
+ * back overlays in the engine are hidden from clients.
+ */
 import { sleep } from '../../lib/clock.js';
 import { hasCode, SwarmError, swarmError } from '../../lib/errors.js';
 import { collect, type Listing } from '../../lib/listing.js';
@@ -19,7 +22,7 @@ import { checkAdmin } from '../roles.js';
 import { sendList } from '../send-list.js';
 import { pass } from '../../engine/proxy/translated.js';
 
-/** Networks of each engine that services may name as if they were the cluster's. */
+/** Built-in networks of every engine, which services may use as if they were cluster networks. */
 const OF_EVERY_NODE: ReadonlySet<string> = new Set(['host', 'bridge', 'none']);
 
 export const listNetworks: Route = async (exchange) => {
@@ -37,12 +40,15 @@ async function* concat(...lists: Listing<object>[]): AsyncGenerator<object> {
 }
 
 async function* shownInList(exchange: Exchange, networks: Listing<Network>): AsyncGenerator<object> {
-  // A removed network may stay until its last tasks have ended. `docker stack deploy` would
-  // use it instead of creating one.
+  // A removed network may remain until its last tasks have terminated. It is hidden, or `docker stack deploy` would use
+  // it instead of creating a new network.
   for await (const network of networks) if (!network.pending_delete) yield inVersion(listed(network), exchange);
 }
 
-/** Returns the cluster's networks. If this host cannot read them: those that the engine has. */
+/**
+ * Returns the cluster's networks. If this host cannot read the cluster's state, returns the overlays that its engine
+ * has.
+ */
 async function overlaysOf(exchange: Exchange, wanted: ListRequest['filters']): Promise<Listing<object>> {
   const { reads, engine, call } = exchange;
   try {
@@ -52,7 +58,8 @@ async function overlaysOf(exchange: Exchange, wanted: ListRequest['filters']): P
     if (!cannotSay(error)) throw error;
   }
   checkAdmin(call, 'the list of the networks of an engine');
-  // The filters are for the names that clients see. So the engine lists all of its networks, which are few.
+  // The filters apply to the names that clients see, not to the engine's names. So list all of the engine's networks,
+  // which are few.
   const all = (await engine.client.find<EngineNetwork[]>('/networks', { signal: call.signal })) ?? [];
   return all
     .filter(overlayOf)
@@ -77,8 +84,9 @@ function fits({ Id, Name, Labels }: EngineNetwork, wanted: ListRequest['filters'
 }
 
 /**
- * Where the network is that a client names. The search has Docker's order: a full id or name on this host, an id or
- * name in the cluster, the beginning of an id on this host.
+ * Where a network that a client names was found: among the engine's local networks (`own`), in the cluster's store
+ * (`stored`), or only as an overlay's bridge in the engine (`overlay`). The search has Docker's order: a full id or
+ * name on this host, an id or name in the cluster, an id prefix on this host.
  */
 type Located = { own: EngineNetwork } | { stored: Network } | { overlay: Overlay } | undefined;
 
@@ -113,7 +121,7 @@ export const inspectNetwork: Route = async (exchange) => {
   return ok(asOverlay(JSON.parse(answer.bytes.toString()) as EngineNetwork));
 };
 
-/** Throws NOT_FOUND. With a manager, the error is the cluster's, which also suggests the name that may be meant. */
+/** Throws NOT_FOUND. If a manager is available, throws the manager's error, which also suggests a similar name. */
 async function missing({ reads, call }: Exchange, ref: string): Promise<never> {
   try {
     await reads().getNetwork({ ref }, call);
@@ -130,7 +138,7 @@ export const createNetwork: Route = async (exchange) => {
   const name = body.Name ?? '';
   if (!isOfSwarm(body)) {
     checkAdmin(exchange.call, 'a network that is no overlay');
-    // If both had this name, tasks in the cluster's network could not run here.
+    // If a local network had the name of a cluster network, tasks in the cluster network could not run here.
     if (name !== '' && (await isTaken(exchange, name))) return nameConflict(name);
     await engine.forward(request, response, await engine.pathOf(url, asked), bytes);
     return undefined;
@@ -144,7 +152,7 @@ export const createNetwork: Route = async (exchange) => {
   }
 };
 
-/** How long to wait for the removal of the old network, and how often to check. */
+/** How long to wait for the removal of an old network of the same name, and how often to check. */
 const GONE_MS = 300_000;
 const RETRY_MS = 500;
 
@@ -165,7 +173,7 @@ async function created(exchange: Exchange, spec: NetworkSpec): Promise<string> {
   }
 }
 
-/** Scripts look for this text. */
+/** Scripts match this message, so it must not change. */
 const nameConflict = (name: string): Answer => ({
   status: 409,
   body: { message: `network with name ${name} already exists` },
@@ -197,7 +205,7 @@ export const removeNetwork: Route = async (exchange) => {
   return { status: 204 };
 };
 
-/** Removes unused networks. Those of the engine that stand for the cluster's are left to the managers. */
+/** Removes unused networks. The engine's bridges that back overlays are left to the managers. */
 export const pruneNetworks: Route = async (exchange) => {
   const { query, engine, asked, call } = exchange;
   const wanted = filters(query);
@@ -210,7 +218,8 @@ export const pruneNetworks: Route = async (exchange) => {
   try {
     for await (const name of pruneStored(exchange, wanted)) removed.push(name);
   } catch (error) {
-    // As in Docker: on a host without a leader, a clean-up must still be able to continue with images.
+    // As in Docker, errors of the cluster are ignored: without a leader, `docker system prune` must still go on to
+    // prune images.
     if (!(error instanceof SwarmError)) throw error;
   }
   return ok({ NetworksDeleted: removed.length > 0 ? removed : null });
@@ -232,7 +241,7 @@ async function* pruneStored({ cluster, call }: Exchange, wanted: ListRequest['fi
   }
 }
 
-/** Lets the engine connect the container, with its own name for the network. */
+/** Has the engine connect the container, using the engine's name for the network. */
 export const connect: Route = async (exchange) => {
   const { engine, host, call } = exchange;
   const name = await attachable(exchange, refOf(exchange));
@@ -249,7 +258,7 @@ export const connect: Route = async (exchange) => {
   });
   const [, container] = /endpoint with name (\S+) already exists/.exec(answer.bytes.toString()) ?? [];
   if (container === undefined) return pass(exchange, answer);
-  // The answer of a Docker Swarm, since clients check the status.
+  // Responds as Docker Swarm does, since clients check the status code.
   return { status: 409, body: { message: `${container} is already attached to network ${overlay.name}` } };
 };
 
@@ -286,7 +295,7 @@ async function described(exchange: Exchange, ref: string): Promise<object> {
   return inVersion(describeNetwork(answer, { nodes, tasks, verbose: flag(query, 'verbose') }), exchange);
 }
 
-/** Fields of a network that only exist since a version of the API. */
+/** The API version that introduced each of a network's newer fields. */
 const TELLS_SINCE: Readonly<Record<string, number>> = { EnableIPv4: 48, Status: 52 };
 
 const inVersion = (network: object, { api }: Exchange): object =>

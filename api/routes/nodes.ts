@@ -28,13 +28,14 @@ export const updateNode: Route = async (exchange) => {
   const version = versionOf(query);
   const { spec: stored } = await cluster().getNode({ ref }, call);
   const asked = fromApiJson<NodeInput['spec'] & object>('NodeSpec', await readBody(exchange));
-  // The defaults are a worker and `active`: a client that only sets a label would demote a manager.
+  // Both fields are required. They would default to `worker` and `active`, so a client that only sets a label would
+  // demote a manager.
   if (!asked.role) throw missing('Role', 'worker or manager');
   if (!asked.availability) throw missing('Availability', 'active, pause or drain');
-  // Docker's clients do not know the deadline of a drain. It stays as long as the drain.
+  // Docker's clients do not know `drain_deadline`, so the stored value is kept while the node stays drained.
   const isSameDrain = asked.availability === 'drain' && stored.availability === 'drain';
   const drain_deadline = asked.drain_deadline ?? (isSameDrain ? stored.drain_deadline : '');
-  // They do not know former managers either.
+  // Docker's clients do not know `former_manager` either.
   const former_manager = asked.former_manager ?? stored.former_manager;
   const { spec } = makeNode({ spec: { ...asked, drain_deadline, former_manager } });
   await cluster().updateNode({ ref, version, spec, force: false }, call);

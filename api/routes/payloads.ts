@@ -55,7 +55,10 @@ export const listConfigs: Route = async (exchange) => {
   return sendList(exchange, withData(exchange, configs), dockerJson);
 };
 
-/** Gets the data that an older manager has left out of its list. No stored config is empty. */
+/**
+ * Fetches the data that an older manager leaves out of its list. Empty data means that it was left out, since no stored
+ * config is empty.
+ */
 async function* withData({ reads, call }: Exchange, configs: Listing<Config>): AsyncGenerator<Config> {
   for await (const config of configs) {
     try {

@@ -75,11 +75,11 @@ export const removeService: Route = async ({ cluster, params, call }) => {
   return ok();
 };
 
-/** Docker's clients do not know that a service can be stopped, and wait for its tasks. */
+/** Warns if the service is stopped. Docker's clients do not know that state, and would wait for the service's tasks. */
 const stopWarnings = ({ name }: ServiceSpec, stopped: boolean): string[] =>
   stopped ? [`${stoppedNote([name])}. The change is stored, but no task runs it until then`] : [];
 
-/** Warns if a service that scales with its load got another number of replicas, because of its limits. */
+/** Warns if an autoscaled service got a different number of replicas than requested, because of its scaling limits. */
 function scaleWarnings(asked: ServiceSpec, { name, mode }: ServiceSpec): string[] {
   const why = sameMessage(asked.mode, mode) ? undefined : beyondLimits(asked);
   return why === undefined ? [] : [`${name} has ${mode.replicated?.replicas} replicas: ${why}`];
@@ -93,7 +93,7 @@ async function warningTexts(
 ): Promise<string[]> {
   const access = { cluster: cluster(), call };
   const warnings = await warningsAbout({ services: [{ spec, before }] }, access);
-  // Docker's users expect a gap from any other update, and their scripts expect no warning of it.
+  // With any other update, Docker's users expect downtime, and their scripts do not expect a warning about it.
   const expectsNoGap = spec.routes.length > 0 || spec.update_config?.order === 'start_first';
   const downtimes = expectsNoGap ? await forecastServiceChange(access, { spec, before, isRollback }) : [];
   return [...downtimes.map(describeDowntime), ...warnings.map(({ text }) => text)];
@@ -108,7 +108,7 @@ function withRegistryAuth({ request }: Exchange, spec: ServiceSpecInput): Servic
   return { ...spec, task_template: { ...template, container_spec: { ...template?.container_spec, pull_options } } };
 }
 
-/** Whether the text contains credentials. Unreadable ones are ignored, as in Docker. */
+/** Whether the header contains credentials. Malformed credentials are ignored, as in Docker. */
 function isAuth(text: string): boolean {
   try {
     const auth = JSON.parse(Buffer.from(text, 'base64url').toString()) as unknown;

@@ -1,4 +1,4 @@
-/** `/swarm`: to create, join and leave a swarm, its settings and keys. */
+/** `/swarm`: creates, joins and leaves a swarm, and manages its settings and keys. */
 import { hasCode, swarmError } from '../../lib/errors.js';
 import { fromApiJson } from '../../proto/api-json-read.js';
 import type { ClusterSpecInput } from '../../proto/gen/swarm/v1/ClusterSpec.js';
@@ -35,7 +35,7 @@ export const initSwarm: Route = async (exchange) => {
   });
   const settings = readSwarmSpec(spec);
   if (locks === true) settings.encryption_config = { auto_lock_managers: true };
-  // Clients of Docker request to rebuild the swarm even if there is none.
+  // Docker's clients set ForceNewCluster even if the host is in no swarm.
   const force_new_cluster = asked.force_new_cluster === true && isMember(exchange);
   const request = initRequest.canonical({ ...asked, force_new_cluster, spec: makeCluster({ spec: settings }).spec });
   const { node_id } = await exchange.host.init(request);
@@ -43,7 +43,7 @@ export const initSwarm: Route = async (exchange) => {
   return ok(node_id);
 };
 
-/** Applies the settings that a client names when it rebuilds a swarm. The others stay as they were. */
+/** Applies the settings that a client sends with ForceNewCluster. All other settings keep their values. */
 async function changeSettings({ cluster, call }: Exchange, asked: ClusterSpecInput): Promise<void> {
   const named = namedIn(asked);
   if (Object.keys(named).length === 0) return;
@@ -66,7 +66,7 @@ function namedIn(asked: ClusterSpecInput): ClusterSpecInput {
 }
 
 export const joinSwarm: Route = async (exchange) => {
-  // Only our own command may join again, to give a member the addresses of more managers.
+  // Only the `swarm` command may join again, which gives a member the addresses of more managers.
   if (isMember(exchange)) throw swarmError('ALREADY_IN_SWARM', {});
   const body = readShaped<Record<string, unknown>>(ANY_OBJECT, await readBody(exchange));
   const addrs = body.RemoteAddrs;
@@ -113,8 +113,9 @@ export const updateSwarm: Route = async (exchange) => {
 };
 
 /**
- * Returns the root for a new rotation, or null if none is requested. `docker swarm ca --rotate` raises a counter, or
- * sends its own root. Tools send theirs with every update, so the present root and the next one start no rotation.
+ * Returns the root CA for a new rotation, or null if none is requested. `docker swarm ca --rotate` raises a counter, or
+ * sends its own root. Tools send their root with every update, so the current root, or the target of a running
+ * rotation, starts no rotation.
  */
 function newRoot(body: unknown, ca: Cluster['root_ca'], isCountedOn: boolean): NewRoot | null {
   const { certificate, key } = readSigningCa(body);
@@ -142,5 +143,5 @@ export const unlockSwarm: Route = async (exchange) => {
   return ok();
 };
 
-/** Returns the cluster, which all answers about the swarm need. */
+/** Returns the cluster object, which all responses about the swarm need. */
 export const clusterOf = ({ reads, call }: Exchange) => reads().getCluster({}, call);

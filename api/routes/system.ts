@@ -16,7 +16,7 @@ import { pass, translated } from '../../engine/proxy/translated.js';
 import { NEWEST, OLDEST, versionText } from '../../engine/versions.js';
 import { clusterOf } from './swarm.js';
 
-/** The docker command waits two seconds for a ping, and for other answers as long as they take. */
+/** The docker command times out a ping after two seconds. Its other requests have no timeout. */
 const PING_WITHIN: Millis = 1_000;
 
 export const ping: Route = async ({ engine, nodeStatus, request, response, clock, call }) => {
@@ -31,22 +31,24 @@ export const ping: Route = async ({ engine, nodeStatus, request, response, clock
     'Content-Length': request.method === 'HEAD' ? 0 : 2,
   });
   response.end(request.method === 'HEAD' ? undefined : 'OK');
-  void newestOf(engine); // for later pings, since the engine may restart as another version
+  void newestOf(engine); // for later pings: the engine may have been upgraded
   return undefined;
 };
 
-/** Returns the newest API version that the engine supports, or the last known one if the engine does not answer. */
+/**
+ * Returns the newest API version that the engine supports, or the last known version if the engine does not respond.
+ */
 const newestOf = ({ versions }: EngineProxy): Promise<number> =>
   versions.newest().catch(() => versions.lastNewest ?? NEWEST);
 
 /**
- * The same for the first ping. Every docker command begins with a ping, so only the first one waits for the engine, and
- * only briefly: the swarm also answers while the engine does not.
+ * Like `fetchNewestVersion`, with a timeout. Every docker command begins with a ping, so only the first ping waits for
+ * the engine, and only briefly: the swarm's API must also work while the engine is down.
  */
 const firstNewest = (engine: EngineProxy, clock: Clock, { signal }: Call): Promise<number> =>
   Promise.race([newestOf(engine), sleep(clock, PING_WITHIN, signal).then(() => NEWEST)]);
 
-/** The docker command decides by this header which commands for swarms it shows. */
+/** The docker command uses the `Swarm` header to decide which swarm commands it shows. */
 function swarmHeader({ state = 'inactive', manager }: LocalStatusInput): string {
   if (state !== 'active') return String(state);
   return manager ? 'active/manager' : 'active/worker';
@@ -57,7 +59,10 @@ interface Version {
   Components?: { Details?: { ApiVersion?: string } | null }[];
 }
 
-/** Returns the engine's versions, and adds the older ones that we accept: old clients work with new engines. */
+/**
+ * Returns the engine's version information, with the range of API versions that we accept. That range includes older
+ * versions, so that old clients work with new engines.
+ */
 export const version: Route = async (exchange) => {
   const { engine, asked, version: own, call } = exchange;
   const answer = await engine.client.ask('GET', '/version', { asked, signal: call.signal });
@@ -116,6 +121,6 @@ async function swarmInfo(exchange: Exchange): Promise<object> {
   }
 }
 
-/** Needs no manager, since a full disk stops it. */
+/** Works without a manager, since a full disk stops the manager. */
 export const clearTaskLogs: Route = async ({ engine, query }) =>
   ok(await clearLogs(engine.client, query.getAll('service')));

@@ -1,4 +1,6 @@
-/** The requests that we answer. All others go to the engine. */
+/**
+ * The route table: the Docker API requests that swarmd handles itself. All other requests are forwarded to the engine.
+ */
 import { CLEAR_LOGS } from '../../engine/log-files.js';
 import type { Route } from '../exchange.js';
 import { createContainer, locateContainers, startContainer } from './containers.js';
@@ -85,7 +87,7 @@ const ROWS: readonly Row[] = [
   ['POST', '/containers/{id}/start', startContainer],
 ];
 
-/** All requests that we answer. */
+/** The methods and path patterns of all routes. */
 export const routes = ROWS.map(([method, path]) => ({ method, path }));
 
 export interface Match {
@@ -101,8 +103,8 @@ const COMPILED = ROWS.map(([method, pattern, route]) => {
 });
 
 /**
- * Returns the first row that matches, or undefined if the request is for the engine. `path`:
- * decoded, and without the version.
+ * Returns the first route that matches, or undefined if the request is for the engine. `path` is decoded, and has no
+ * version prefix.
  */
 export function findRoute(method: string, path: string): Match | undefined {
   for (const row of COMPILED) {

@@ -1,4 +1,4 @@
-/** Cluster volumes, which need a CSI plugin. We refuse them, and all other volumes are the engine's. */
+/** Rejects cluster volumes, which need a CSI plugin. All other volumes are handled by the engine. */
 import { swarmError } from '../../lib/errors.js';
 import { parseForEngine, readBytes } from '../../engine/http/body.js';
 import type { Route } from '../exchange.js';
@@ -13,7 +13,7 @@ export const createVolume: Route = async ({ engine, request, response, url, aske
   return undefined;
 };
 
-/** Only cluster volumes can change. */
+/** In Docker's API, only cluster volumes can be updated. */
 export const updateVolume: Route = () => Promise.reject(swarmError('CLUSTER_VOLUME', {}));
 
 function isOfCluster(body: Buffer): boolean {

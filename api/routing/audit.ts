@@ -1,4 +1,7 @@
-/** Records what people do in the containers of tasks, in the log and as audit events. Copies of volumes are logged. */
+/**
+ * Records what users do in the containers of tasks, both in the log and as audit events. Copying to or from a volume is
+ * only logged.
+ */
 import type { IncomingMessage } from 'node:http';
 import { parseForEngine } from '../../engine/http/body.js';
 import { userIn } from '../../engine/places.js';
@@ -19,7 +22,10 @@ export class Auditor {
     this.#log = log;
   }
 
-  /** Does nothing for a request that only looks. `command`: what an exec instance will run. */
+  /**
+   * Records a request that acts in a task's container or copies a volume, and ignores all others. `command` is what an
+   * exec instance will run.
+   */
   record({ request, call }: Asked, subject: Subject | undefined, command?: string): void {
     if (subject?.kind === 'volume') {
       const action = request.method === 'GET' ? 'copy-from' : 'copy-to';
@@ -34,7 +40,10 @@ export class Auditor {
     }
   }
 
-  /** `containers`: undefined on a host that is no manager, and so cannot write to the timeline. */
+  /**
+   * Records an image load. `containers` is undefined on a host that is not a manager, which cannot write the load to
+   * the cluster's event history.
+   */
   recordLoad(
     { request, call }: Pick<Asked, 'request' | 'call'>,
     load: Omit<ImageLoad, 'author'>,

@@ -1,4 +1,7 @@
-/** Enforces `exec=off`: nobody works in such a container, or copies its volumes. */
+/**
+ * Enforces a service's `exec=off`: nobody may run commands in its containers, access their files, or copy their
+ * volumes. Such containers and volumes are called "closed".
+ */
 import { filtersText } from '../../engine/http/query.js';
 import type { EngineClient } from '../../engine/client.js';
 import { swarmError } from '../../lib/errors.js';
@@ -8,7 +11,7 @@ import { execPath } from './exec-nodes.js';
 
 interface Context {
   containers: TaskContainers;
-  /** The engine that has the subject. */
+  /** The engine that has the container, exec instance or volume. */
   engine: EngineClient;
   call: Call;
 }
@@ -29,7 +32,7 @@ function checkContainer({ task, closed }: TaskContainer): void {
   if (closed !== undefined) throw swarmError('CONTAINER_CLOSED', { task, why: closed });
 }
 
-/** An exec instance may be older than `exec=off`. */
+/** The exec instance may have been created before `exec=off` was set. */
 async function checkExec(id: string, { containers, engine, call }: Context): Promise<void> {
   const exec = await engine.find<{ ContainerID?: string }>(execPath(id), { signal: call.signal });
   const container = exec?.ContainerID === undefined ? undefined : containers.find(exec.ContainerID);

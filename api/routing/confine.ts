@@ -1,4 +1,7 @@
-/** Keeps holders below `admin` to the containers and images that they may reach. api/roles.ts has checked the role. */
+/**
+ * Restricts users ("holders" of a grant) with a role below `admin` to the containers and images that they may access.
+ * api/roles.ts has already checked that the role allows this kind of request.
+ */
 import type { EngineClient } from '../../engine/client.js';
 import { parseJson } from '../../engine/http/body.js';
 import { swarmError } from '../../lib/errors.js';
@@ -45,8 +48,8 @@ const EXEC_OPTIONS = [
 ];
 
 /**
- * Returns the body for a new exec instance with only the harmless options. It is written again, since an engine also
- * takes keys in other cases. Throws ACCESS_REFUSED, BODY_UNREADABLE.
+ * Returns the body of an exec request with only the allowed options. The body is rebuilt, since an engine matches keys
+ * case-insensitively. Throws ACCESS_REFUSED, BODY_UNREADABLE.
  */
 export function confinedExec(holder: Holder, body: Buffer): Buffer {
   const asked = parseJson(body);

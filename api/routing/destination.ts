@@ -1,4 +1,4 @@
-/** Where a request is answered, and what it is about. */
+/** Types for routing a Docker API request: which node handles it, and which object it accesses. */
 import type { IncomingMessage } from 'node:http';
 import type { Target } from '../../engine/http/target.js';
 import type { Call, TaskContainer } from '../../model/cluster-api.js';
@@ -16,18 +16,21 @@ export interface NamedNode {
   name: string;
 }
 
-/** What a request reaches, if access to it may be refused or is audited. */
+/** The object that a request accesses, for the kinds of access that are authorized or audited. */
 export type Subject =
   | { kind: 'container'; container: TaskContainer; call: ContainerCall }
   | { kind: 'exec'; id: string; isStart: boolean }
   | { kind: 'volume'; name: string; node: NamedNode };
 
 export interface Destination {
-  /** The request. It names a task's container by its full id, so that the engine means the one that was checked. */
+  /**
+   * The request's path and query. A task's container is named by its full id, so that the engine acts on the container
+   * that was authorized.
+   */
   target: Target;
-  /** The node that gets the request through a tunnel. Undefined: this host answers. */
+  /** The node that gets the request through a tunnel. Undefined if this host handles the request. */
   tunnel?: NamedNode | undefined;
-  /** The node about which this host answers, if it is another one. */
+  /** Set if this host handles the request, but the response describes another node. */
   onBehalfOf?: Node;
   subject?: Subject;
 }

@@ -1,4 +1,7 @@
-/** The engines of the cluster as this host reaches them: its own directly, and those of nodes through tunnels. */
+/**
+ * Provides proxies to the cluster's engines: to this host's engine directly, and to other nodes' engines through
+ * tunnels.
+ */
 import { throughTunnel } from '../../engine/dialing-agent.js';
 import { EngineProxy } from '../../engine/proxy/proxy.js';
 import type { Clock } from '../../lib/clock.js';
@@ -7,7 +10,7 @@ import type { HostApi } from '../host.js';
 import type { NamedNode } from './destination.js';
 
 export interface EnginesOptions {
-  /** Throws an error with the reason if this host cannot serve the cluster's API. */
+  /** Returns the cluster's API. Throws an error with the reason if this host cannot serve it. */
   cluster: () => ClusterApi;
   host: Pick<HostApi, 'status'>;
   /** This host's engine. */
@@ -15,14 +18,14 @@ export interface EnginesOptions {
   clock: Clock;
 }
 
-/** Connecting is never cancelled. If the client has stopped waiting, the connection serves the next one. */
+/** Connecting is never cancelled. If the client has stopped waiting, the connection serves the next request. */
 const NEVER = new AbortController().signal;
 
 export class Engines {
   readonly own: EngineProxy;
   readonly #options: EnginesOptions;
   /**
-   * By the ids of nodes. They keep connections for a moment, since a client needs several requests to run a program.
+   * Keyed by node id. A proxy keeps idle connections briefly, since a client needs several requests to run a program.
    */
   readonly #tunnels = new Map<string, EngineProxy>();
 
@@ -31,7 +34,7 @@ export class Engines {
     this.#options = options;
   }
 
-  /** `node`: undefined for this host's engine. */
+  /** Returns the proxy to a node's engine, or to this host's engine if `node` is undefined. */
   of(node: NamedNode | undefined): EngineProxy {
     if (!node) return this.own;
     const known = this.#tunnels.get(node.id);

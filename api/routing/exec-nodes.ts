@@ -1,4 +1,7 @@
-/** Knows the nodes of exec instances. Clients start one by the id that they received, often on another connection. */
+/**
+ * Tracks which node each exec instance is on. A client starts an instance by its id alone, often on another connection
+ * than the one that created it.
+ */
 import { must } from '../../lib/assert.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -7,7 +10,10 @@ import type { EventFeed } from '../events.js';
 import { nodeOf, type NamedNode } from './destination.js';
 import type { Engines } from './engines.js';
 
-/** How many nodes are searched for an exec instance, at most. Only those where some were created recently count. */
+/**
+ * The most nodes that are searched for an exec instance. Only nodes on which instances were recently created are
+ * searched.
+ */
 const NODES_ASKED_MAX = 20;
 
 export const execPath = (id: string): string => `/exec/${encodeURIComponent(id)}/json`;
@@ -15,7 +21,7 @@ export const execPath = (id: string): string => `/exec/${encodeURIComponent(id)}
 export class ExecNodes {
   readonly #engines: Engines;
   readonly #events: EventFeed;
-  /** By the ids of exec instances, the oldest first. */
+  /** In insertion order, so the oldest entry is evicted first. */
   readonly #nodes = new Map<string, NamedNode>();
 
   constructor(engines: Engines, events: EventFeed) {
@@ -35,8 +41,9 @@ export class ExecNodes {
   }
 
   /**
-   * Finds an instance that another manager created, since a client may reach several managers by one name. The audit
-   * events of all managers say in which containers users work, and the nodes of these containers are asked.
+   * Finds an instance that was created through another manager, since one host name may lead a client to several
+   * managers. The audit events of all managers name the containers with recent execs, and the nodes of those containers
+   * are queried.
    */
   async #search(id: string, { signal }: Call): Promise<NamedNode | undefined> {
     const engines = this.#engines;

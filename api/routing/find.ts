@@ -1,4 +1,7 @@
-/** Finds the node that answers a request, and what the request is about. It refuses no access, and records nothing. */
+/**
+ * Finds the node that handles a Docker API request, and the object that the request accesses. Authorization and
+ * auditing happen elsewhere.
+ */
 import { PORT } from '../../engine/audited-calls.js';
 import type { Target } from '../../engine/http/target.js';
 import type { Call, ClusterApi, TaskContainer } from '../../model/cluster-api.js';
@@ -10,7 +13,9 @@ import type { ExecNodes } from './exec-nodes.js';
 
 /** Paths that the cluster answers, with the same result for every node. */
 const OF_THE_CLUSTER = /^\/(services|nodes|tasks|secrets|configs|swarm|networks)(\/|$)/;
-/** Paths about the host. Its engine cannot answer them, since it does not know that it is in the swarm. */
+/**
+ * Paths that describe a host. Its engine cannot answer them, since the engine does not know that it is in the swarm.
+ */
 const OF_THE_HOST = /^\/(_ping|version|info)$/;
 const OF_EXEC = /^\/exec\/([^/]+)(?:\/([^/]+))?/;
 const VOLUME_ARCHIVE = /^\/volumes\/([^/]+)\/archive$/;
@@ -40,7 +45,10 @@ export class DestinationFinder {
     return this.#byObject(method, target, node, call);
   }
 
-  /** Follows the exec instance or container that the path names. `node`: the one that the client has named. */
+  /**
+   * Routes to the node of the exec instance or container that the path names. `node` is the node that the client has
+   * named, if any.
+   */
   async #byObject(method: string, target: Target, node: NamedNode | undefined, call: Call): Promise<Destination> {
     const [, id, verb] = OF_EXEC.exec(target.path) ?? [];
     if (id !== undefined) {
@@ -52,13 +60,16 @@ export class DestinationFinder {
     const container = wanted && (await this.#container(wanted, node, call));
     if (!wanted || !container) return { target, tunnel: node };
     const at = nodeOf(container);
-    // No engine connects to a port, so even this host's agent is reached through a tunnel for that.
+    // The agent connects to a container's port, not the engine. So port forwarding uses a tunnel even on this host.
     const tunnel = wanted.verb === PORT || !this.#isOwn(at) ? at : undefined;
     const subject = { kind: 'container', container, call: wanted } as const;
     return { target: withId(target, wanted, container.id), tunnel, subject };
   }
 
-  /** Returns the task whose container the request reaches, in any spelling. Undefined if it is no task's. */
+  /**
+   * Returns the task container that the request targets, by whichever name or id. Returns undefined if the container
+   * belongs to no task.
+   */
   async #container(wanted: ContainerCall, node: NamedNode | undefined, call: Call): Promise<TaskContainer | undefined> {
     const { ref, verb, isAlwaysAllowed } = wanted;
     const { containers, own } = this.#engines;
@@ -66,10 +77,10 @@ export class DestinationFinder {
     const found = containers.find(ref);
     const named = found && NOT_BY_SERVICE.includes(verb) && namesTaskOrService(ref, found) ? undefined : found;
     if (node && named?.nodeId !== node.id) return undefined;
-    if (!named && isAlwaysAllowed) return undefined; // the answer would change nothing
+    if (!named && isAlwaysAllowed) return undefined; // a lookup would not change the routing
     if (named && (verb === PORT || isIdOf(ref, named) || (node && !this.#isOwn(node)))) return named;
-    // What this host's engine knows by that spelling takes precedence: a container that was run by hand may have the
-    // name of a service, and a single digit may be enough for an id.
+    // A container that this host's engine finds under `ref` takes precedence: a standalone container may have the name
+    // of a service, and a single digit may be a unique id prefix.
     const path = `/containers/${encodeURIComponent(ref)}/json`;
     const id = (await own.client.find<{ Id?: string }>(path, { signal: call.signal }))?.Id;
     if (id === undefined) return named;
@@ -80,7 +91,7 @@ export class DestinationFinder {
   async #node(ref: string, path: string, call: Call): Promise<Node> {
     const cluster = this.#cluster();
     const id = ref === 'self' ? (this.#engines.ownNodeId ?? ref) : ref;
-    // Docker commands ping several times, and each ping would wait for a leader.
+    // Pings use the locally known node: docker commands ping several times, and each lookup would wait for a leader.
     const known = path === PING ? cluster.containers.node(id) : undefined;
     return known ?? cluster.getNode({ ref: id }, call);
   }
@@ -91,14 +102,14 @@ export class DestinationFinder {
 }
 
 /**
- * Actions that do not accept the id of a task or the name of a service. `docker inspect` searches for a container
- * first, and would never find the service or task that the user means. Users who remove a container by the name of its
- * service have mistaken it for something else.
+ * Verbs that do not accept a task id or a service name. `docker inspect` searches for a container first, and would
+ * never find the service or task that the user means. A user who removes a container by the name of its service has
+ * made a mistake.
  */
 const NOT_BY_SERVICE: readonly string[] = ['json', REMOVE];
 /** Whether `ref` is the id of the task or the name of the service, and not a name of the container. */
 const namesTaskOrService = (ref: string, { task, taskId }: TaskContainer): boolean =>
   ref === taskId || task.startsWith(`${ref}.`);
 
-/** Needs 12 digits, since a service may have a name that an id begins with, such as "db". */
+/** Requires 12 hex digits, since a service name such as "db" can also be an id prefix. */
 const isIdOf = (ref: string, { id }: TaskContainer): boolean => /^[0-9a-f]{12,}$/.test(ref) && id.startsWith(ref);

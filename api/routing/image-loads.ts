@@ -1,4 +1,7 @@
-/** POST /images/load. An archive gives its images any names, also those that services run. */
+/**
+ * Checks and forwards `POST /images/load`. An archive can give its images any names, including the names of images that
+ * services run.
+ */
 import type { ServerResponse } from 'node:http';
 import type { Readable } from 'node:stream';
 import type { SavedImage } from '../../engine/images/archive.js';
@@ -21,11 +24,14 @@ export interface Load {
   asked: Asked;
   response: ServerResponse;
   engine: EngineProxy;
-  /** Gets the names in an accepted archive, before the engine has its end. None: it is unreadable, or has no names. */
+  /**
+   * Called with the image names in an accepted archive, before the engine receives the archive's end. The list is empty
+   * if the archive is unreadable or has no names.
+   */
   record: (images: string[]) => void;
 }
 
-/** For an administrator. `isForAgent`: a node's agent gets the archive, and checks its content. */
+/** Forwards an administrator's archive. If `isForAgent`, a node's agent receives the archive and checks its content. */
 export function passLoad(load: Load, { path, isForAgent }: { path: string; isForAgent: boolean }): Promise<void> {
   const { asked, response, engine, record } = load;
   const upload = isForAgent
@@ -38,7 +44,10 @@ export function passLoad(load: Load, { path, isForAgent }: { path: string; isFor
   return engine.forward(asked.request, response, path, upload);
 }
 
-/** For a holder below `admin`. Its content is checked here, since the node may have an older version. */
+/**
+ * Forwards the archive of a user whose role is below `admin`. The archive is checked here, since the node may run an
+ * older version.
+ */
 export async function confinedLoad(
   load: Load,
   holder: Holder,
@@ -60,7 +69,7 @@ export async function confinedLoad(
   } finally {
     upload.destroy();
     confined.destroy();
-    request.resume(); // clients read the answer only after they have sent everything
+    request.resume(); // clients read the response only after sending the whole body
   }
 }
 
@@ -77,7 +86,10 @@ function checked(archive: Readable, { asked, record }: Load, isTrusted: boolean)
   return watchedArchive(archive, { read: isTrusted ? contentReader() : provingReader(), accept, isLenient: isTrusted });
 }
 
-/** An engine that has a layer does not read its file. So any file would do to get the layer of another stack. */
+/**
+ * Requires the content of every layer. An engine that already has a layer does not read the layer's file, so a dummy
+ * file would give access to another stack's layer.
+ */
 function checkLayersSent({ names, config, layers }: SavedImage<ContentPart>): void {
   if (layersIn(config.text ?? '')?.some((_, index) => layers[index]?.bytes === undefined))
     throw swarmError('LAYER_UNCHECKED', { image: names[0] ?? '' });

@@ -1,4 +1,4 @@
-/** The requests to an engine that are not passed on as they are, if their holder is below `admin`. */
+/** Handlers for the engine requests that are not forwarded unchanged if the user's role is below `admin`. */
 import type { EngineClient, EngineReply } from '../../engine/client.js';
 import { filters, filtersText } from '../../engine/http/query.js';
 import { hiddenValues } from '../../model/access/hiding.js';
@@ -9,14 +9,16 @@ interface Context {
   engine: EngineClient;
 }
 
-/** By path. The table of roles allows one method for each. */
+/** Keyed by path only, since the table of roles allows just one method for each of these paths. */
 export const LIMITED_ANSWERS: ReadonlyMap<string, (asked: Asked, context: Context) => Promise<EngineReply>> = new Map([
   ['/volumes', listVolumes],
 ]);
 
 type Texts = Record<string, string> | null;
 
-/** The options of a volume on a file server may have its password. */
+/**
+ * Hides the values of labels and options. The options of a volume on a file server may contain the server's password.
+ */
 async function listVolumes({ target: { query, asked }, call }: Asked, { engine }: Context): Promise<EngineReply> {
   const { open, fits } = splitFilters(filters(query));
   const url = `/volumes?filters=${encodeURIComponent(filtersText(open))}`;

@@ -1,4 +1,4 @@
-/** From the keys of `build` to a call of the docker command. Pure. */
+/** Converts a service's `build` section to the arguments of `docker build`. No I/O. */
 import { BUILT_LABEL } from '../../model/image/built.js';
 import type { ServiceBuild } from '../../stackfiles/builds.js';
 import type { PackedContext } from './steady-context.js';
@@ -6,7 +6,9 @@ import type { PackedContext } from './steady-context.js';
 export interface BuildCommand {
   /** The flags and the context. */
   args: string[];
-  /** More variables. Secrets are here, because every user can see the arguments of a process. */
+  /**
+   * Additional environment variables. Secrets are passed here, because every user can see the arguments of a process.
+   */
   env: Record<string, string>;
   input: string | AsyncIterable<Buffer>;
 }
@@ -24,7 +26,7 @@ const OF_BUILDKIT = [
 export const keysOfBuildKit = (build: ServiceBuild): string[] =>
   OF_BUILDKIT.filter((key) => (key === 'secrets' ? build.secrets.length > 0 : key in build));
 
-/** `packed` takes the place of the build's context and Dockerfile. */
+/** If `packed` is given, it replaces the build's context and Dockerfile. */
 export function buildCommand(build: ServiceBuild, { tag, platform }: Wanted, packed?: PackedContext): BuildCommand {
   const variable = (index: number): string => `SWARM_BUILD_SECRET_${index}`;
   const values: Record<string, string | readonly string[] | undefined> = {
@@ -61,13 +63,16 @@ export function buildCommand(build: ServiceBuild, { tag, platform }: Wanted, pac
       ...(build.pull ? ['--pull'] : []),
       packed ? '-' : build.context,
     ],
-    // Attestations contain times, and would give an image from the cache a new id.
+    // Attestations contain timestamps, and would give a cached image a new id.
     env: { BUILDX_NO_DEFAULT_ATTESTATIONS: '1', ...Object.fromEntries(secrets) },
     input: packed?.archive ?? build.dockerfile_inline ?? '',
   };
 }
 
-/** Returns the same text for builds that have the same result, whatever their services and the order of their keys. */
+/**
+ * Returns a key that is equal for builds with the same result, regardless of their services and the order of their
+ * keys.
+ */
 export function buildKey(build: ServiceBuild, platform: string): string {
   const sorted = (values = {}): Record<string, string> => Object.fromEntries(Object.entries<string>(values).sort());
   const inOrder = { ...build, args: sorted(build.args), labels: sorted(build.labels) };
@@ -77,6 +82,6 @@ export function buildKey(build: ServiceBuild, platform: string): string {
 const pairs = (values: Readonly<Record<string, string>> = {}): string[] =>
   Object.entries(values).map(([name, value]) => `${name}=${value}`);
 
-/** RFC 4180, in which the docker command reads a flag with several fields. */
+/** The docker command parses a flag with several fields as CSV (RFC 4180). */
 const csv = (...fields: string[]): string =>
   fields.map((field) => (/[",\r\n]/.test(field) ? `"${field.replaceAll('"', '""')}"` : field)).join(',');

@@ -17,15 +17,21 @@ import { readStore } from './store/read-store.js';
 /** The result of one build, for one platform. Services with equal builds share it. */
 export interface Variant {
   build: Build;
-  /** The tag that stands for its content. */
+  /** The tag that is derived from the image's content. */
   tag: string;
   inspected: Inspected;
   exported: ExportedImage;
 }
 
-/** Each node gets the variant for its platform, under the same name. */
+/**
+ * A service's image, with one variant for each platform. Each node gets the variant for its platform, under the same
+ * name.
+ */
 export interface BuiltImage extends NamedBuild {
-  /** By their names in the local engine. Most engines keep only one platform under a name. */
+  /**
+   * Keyed by the variant's name in the local engine. Each has its own name, since most engines keep only one platform
+   * under a name.
+   */
   variants: ReadonlyMap<string, Variant>;
 }
 
@@ -41,7 +47,7 @@ export interface WantedImage {
   platforms: readonly string[];
 }
 
-/** Runs equal builds once. Throws BUILD_FAILED, BUILD_WRONG_PLATFORM, and errors of the local engine. */
+/** Identical builds run only once. Throws BUILD_FAILED, BUILD_WRONG_PLATFORM, and errors of the local engine. */
 export async function buildImages(
   tools: BuildTools,
   stack: string,
@@ -76,7 +82,7 @@ async function buildOne(
   platform: string,
 ): Promise<Variant> {
   const { builder, engine, io } = tools;
-  // Other deploys may use the engine at the same time.
+  // The temporary name is unique, since other deploys may use the engine at the same time.
   const draft = `${repository}:draft-${newId(io.random)}`;
   await builder.build(build, { tag: draft, platform });
   try {
@@ -96,7 +102,7 @@ async function buildOne(
   }
 }
 
-/** An image from the builder's cache has its tag already, so it need not leave the engine. */
+/** An image from the builder's cache already has its content tag, so it need not be exported and hashed. */
 const earlierTag = ({ RepoTags }: Inspected): string | undefined =>
   RepoTags?.filter((name) => builtStackOf(name) !== undefined)
     .map((name) => name.slice(name.indexOf(':') + 1))
@@ -109,7 +115,7 @@ async function addName({ engine }: BuildTools, { inspected, tag }: Variant, repo
   inspected.RepoTags = [...(inspected.RepoTags ?? []), name];
 }
 
-/** The classic builder may ignore the platform, and take that of a base image that it has. */
+/** The classic builder may ignore the requested platform, and use the platform of a base image that it already has. */
 function checkPlatform(image: InspectedImage, service: string, wanted: string): void {
   const { architecture } = asBuild(wanted).platform;
   const made = buildsOf(image).map(({ platform }) => platform);

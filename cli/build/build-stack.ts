@@ -1,4 +1,4 @@
-/** The part of `stack deploy --build` and `stack plan --build` that comes before the plan. */
+/** The build step of `stack deploy --build` and `stack plan --build`, which runs before the plan is computed. */
 import { builtRepository, isBuiltFor } from '../../model/image/built.js';
 import { STACK_IMAGE_LABEL } from '../../model/labels.js';
 import type { NamedBuild, ServiceBuild } from '../../stackfiles/builds.js';
@@ -14,12 +14,12 @@ import { sendImages } from './send-images.js';
 import { Sender } from './sender.js';
 
 interface Options {
-  /** Sends nothing. */
+  /** Builds the images, but sends none to the cluster. */
   dryRun?: boolean;
   quiet?: boolean;
 }
 
-/** Returns the names that the images have now, or that stand in for them before their first build. */
+/** Returns the name of each service's current image, or a placeholder if the image was never built. */
 export async function presentImages(app: App, stack: string, builds: readonly ServiceBuild[]): Promise<NamedBuild[]> {
   const services = await stackServices(app, stack);
   return builds.map((build) => {
@@ -30,7 +30,7 @@ export async function presentImages(app: App, stack: string, builds: readonly Se
   });
 }
 
-/** Builds all images before it sends the first, so that a build that fails leaves the cluster as it is. */
+/** Builds all images before sending any, so that a failed build leaves the cluster unchanged. */
 export async function buildStack(
   app: App,
   stack: string,

@@ -21,7 +21,7 @@ export class Builder {
     this.#hasBuildx = hasBuildx;
   }
 
-  /** As Compose does, it takes the present builder of buildx if there is one. Throws DOCKER_MISSING. */
+  /** Uses the current buildx builder if buildx is installed, as Compose does. Throws DOCKER_MISSING. */
   static async find(io: Io, { quiet }: { quiet: boolean }): Promise<Builder> {
     const isOff = /^(0|f|false)$/i.test(io.env['DOCKER_BUILDKIT'] ?? '');
     const hasBuildx = !isOff && (await runDocker(io, { args: ['buildx', 'version'], env: {}, input: '' }, 'ignore'));
@@ -47,11 +47,11 @@ export class Builder {
   }
 }
 
-/** Resolves to whether it has succeeded. */
+/** Resolves to whether the docker command succeeded. */
 function runDocker(io: Io, { args, env, input }: BuildCommand, stdio: StdioOptions): Promise<boolean> {
   const docker = spawn('docker', args, { cwd: io.cwd, env: { ...io.env, ...env }, stdio });
-  docker.stdin?.on('error', () => undefined); // it may end without reading
-  const source = Readable.from(input).once('error', () => docker.kill()); // or it would build a part of the context
+  docker.stdin?.on('error', () => undefined); // docker may exit without reading
+  const source = Readable.from(input).once('error', () => docker.kill()); // or docker would build a partial context
   if (docker.stdin) source.pipe(docker.stdin);
   for (const output of [docker.stdout, docker.stderr]) output?.on('data', (piece: Buffer) => io.err(piece));
   return new Promise((resolve, reject) => {

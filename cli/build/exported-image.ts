@@ -1,6 +1,7 @@
 /**
- * The configuration and the layers of an image in the local engine. They come from its image store (store/), or else
- * from an export of the whole image. One reading takes all that is new, which is nearly always all that the cluster lacks.
+ * Reads the configuration and the layers of an image in the local engine: directly from the engine's image store
+ * (store/), or else from an export of the whole image. The first read takes all layers that are not in the layer cache,
+ * which are nearly always the layers that the cluster lacks.
  */
 import type { Readable } from 'node:stream';
 import { text as textOf } from 'node:stream/consumers';
@@ -18,7 +19,9 @@ export interface ExportTools {
   spool: Spool;
 }
 
-/** The layers of exported images can be read until `work` has ended. */
+/**
+ * Runs `work` with a layer cache and a spool file. The layers of exported images can be read until `work` has finished.
+ */
 export async function withExportTools<Result>(
   env: Io['env'],
   work: (tools: ExportTools) => Promise<Result>,
@@ -34,14 +37,14 @@ export async function withExportTools<Result>(
 /** Resolves to undefined if the image must be exported. */
 export type ReadStore = (request: ReadRequest) => Promise<Reading | undefined>;
 
-/** Its methods throw ARCHIVE_UNREADABLE, FILE_UNWRITABLE, and errors of the local engine. */
+/** All methods throw ARCHIVE_UNREADABLE, FILE_UNWRITABLE, and errors of the local engine. */
 export class ExportedImage {
-  /** Returns all of it, as `docker save` does. */
+  /** Returns an archive of the whole image, as `docker save` does. */
   readonly archive: () => Promise<Readable>;
   readonly #tools: ExportTools;
   #readStore: ReadStore | undefined;
   #config: ImageConfig | undefined;
-  /** By diff ids. */
+  /** The layers that have been read, keyed by diff id. */
   readonly #layers = new Map<string, Spooled>();
 
   constructor(tools: ExportTools, archive: () => Promise<Readable>, readStore?: ReadStore) {
@@ -54,14 +57,14 @@ export class ExportedImage {
     return this.#config ?? this.#read(() => false);
   }
 
-  /** Returns these layers by their ids, each as the engine keeps it: plain or compressed. */
+  /** Returns these layers keyed by diff id, each as the engine stores it: plain or compressed. */
   async layers(ids: readonly string[]): Promise<Map<string, Spooled>> {
     const isMissing = (id: string): boolean => ids.includes(id) && !this.#layers.has(id);
     if (ids.some(isMissing)) await this.#read(isMissing);
     return new Map(ids.map((id) => [id, must(this.#layers.get(id), `layer ${id} of the image`)]));
   }
 
-  /** Returns the digest of its content. Reads only the layers that no command has read before. */
+  /** Returns the digest of the image's content. Reads only the layers whose digests are not in the layer cache. */
   async digest(): Promise<string> {
     const { text, layers } = await this.#read((id) => this.#tools.cache.get('files', id) === undefined);
     const parts: ContentPart[] = [];
@@ -87,7 +90,10 @@ export class ExportedImage {
     return (this.#config = config);
   }
 
-  /** Keeps the wanted layers, and those that it cannot recognize yet: the list of layers comes last. */
+  /**
+   * Exports the image. Spools the wanted layers, and also the files that cannot be identified yet, since the archive's
+   * list of layers comes last.
+   */
   async #export(isWanted: ReadRequest['isWanted']): Promise<Reading> {
     const { cache, spool } = this.#tools;
     const [image, ...more] = await readImageArchive(await this.archive(), async (file) => {

@@ -1,6 +1,7 @@
 /**
- * What earlier commands have learnt about layers, so that they need not be read again. Each key stands for a content,
- * so no entry ever becomes wrong. A file that is missing, damaged or cannot be written only costs time.
+ * An on-disk LRU cache of what earlier commands have computed about layers, so that the layers need not be read again.
+ * Keys are content-addressed, so no entry ever goes stale. A cache file that is missing, damaged or unwritable only
+ * costs time.
  */
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
@@ -11,16 +12,19 @@ import { limits } from '../../lib/limits.js';
 import type { Io } from '../app.js';
 import { writePrivateFile } from '../private-file.js';
 
-/** `files`: the digest of a layer's files, by its diff id. `id`: its diff id, by its path in the engine's archives. */
+/**
+ * `files` maps a layer's diff id to the digest of its files. `id` maps a layer's path in the engine's archives to its
+ * diff id.
+ */
 type Fact = 'files' | 'id';
 
-/** Another digest of files needs another name. */
+/** Change this name whenever the way to compute the digest of files changes. */
 const FILE = 'swarm/layers-1';
 
 export class LayerCache {
-  /** Undefined for a user without a home. */
+  /** Undefined for a user without a home directory. */
   readonly #path: string | undefined;
-  /** The last used comes last. */
+  /** In order of use, the most recently used last. */
   readonly #entries: Map<string, string>;
 
   private constructor(path: string | undefined, entries: Map<string, string>) {
@@ -49,7 +53,7 @@ export class LayerCache {
     this.#entries.set(`${fact}:${key}`, value);
   }
 
-  /** Of two commands at the same time, the last one wins. */
+  /** If two commands save at the same time, the last one wins. */
   async store(): Promise<void> {
     if (this.#path === undefined) return;
     const lines = [...this.#entries].slice(-limits.layer_cache_entries_max).map(lineOf);
@@ -62,6 +66,6 @@ export class LayerCache {
   }
 }
 
-/** It ends with a checksum, because a wrong digest would give an image a wrong name. */
+/** Each line ends with a checksum, because a corrupted digest would give an image a wrong name. */
 const lineOf = ([key, value]: [string, string]): string =>
   `${key} ${value} ${createHash('sha256').update(`${key} ${value}`).digest('hex').slice(0, 16)}`;

@@ -1,6 +1,6 @@
 /**
- * The engine of the machine on which the command runs. The docker command makes each connection, so $DOCKER_HOST, its
- * contexts and their certificates all count, as for `docker build`.
+ * A client for the Docker engine of the machine on which the command runs. Each connection goes through `docker system
+ * dial-stdio`, so $DOCKER_HOST, Docker contexts and their certificates all apply, as for `docker build`.
  */
 import { spawn } from 'node:child_process';
 import { Agent, type AgentOptions } from 'node:http';
@@ -9,10 +9,10 @@ import { EngineClient } from '../../engine/client.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import type { Io } from '../app.js';
 
-/** Its requests also throw DOCKER_MISSING and DOCKER_UNREACHABLE. */
+/** The client's requests also throw DOCKER_MISSING and DOCKER_UNREACHABLE. */
 export const localEngine = ({ env }: Pick<Io, 'env'>): EngineClient => clientOf(new ThroughDocker(env));
 
-/** The same for a series of requests, which share a connection: each new one starts the docker command. */
+/** Runs `use` with a client whose requests share a connection, since each new connection starts the docker command. */
 export async function withLocalEngine<Result>(
   { env }: Pick<Io, 'env'>,
   use: (engine: EngineClient) => Promise<Result>,
@@ -49,7 +49,7 @@ class ThroughDocker extends Agent {
       },
     });
     let said = '';
-    docker.stdin.on('error', () => undefined); // the exit code tells more
+    docker.stdin.on('error', () => undefined); // the exit code is more informative
     docker.stdout.on('data', (piece: Buffer) => connection.push(piece) || docker.stdout.pause());
     docker.stderr.setEncoding('utf8').on('data', (text: string) => (said += text));
     docker.once('error', (error) => connection.destroy(dockerMissing(error)));
@@ -57,7 +57,7 @@ class ThroughDocker extends Agent {
       if (code === 0) connection.push(null);
       else connection.destroy(swarmError('DOCKER_UNREACHABLE', { said: said.trim() || 'it has ended' }));
     });
-    // An agent calls these methods of sockets when it keeps or reuses a connection.
+    // An HTTP agent calls these socket methods when it keeps or reuses a connection.
     const same = (): Duplex => connection;
     return Object.assign(connection, { setKeepAlive: same, setTimeout: same, ref: same, unref: same });
   }

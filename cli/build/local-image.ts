@@ -10,12 +10,12 @@ import { localEngine, withLocalEngine } from './local-engine.js';
 import { readStore } from './store/read-store.js';
 
 export interface LocalImage {
-  /** With its tag. */
+  /** The image's name, including its tag. */
   name: string;
   inspected: Inspected;
-  /** Returns its archive. */
+  /** Returns the image's archive, as `docker save` does. */
   save(query: Query): Promise<Readable>;
-  /** For the platform that `inspected` shows. */
+  /** Reads layers directly from the engine's image store, for the platform that `inspected` shows. */
   readStore?: ReadStore;
 }
 
@@ -25,8 +25,8 @@ interface Source {
 }
 
 /**
- * Looks in the engine of the docker command. On a node, it then looks in the engine of swarmd, because the user may have
- * no docker command, or no right to use it. Throws NOT_FOUND, USAGE, DOCKER_MISSING and DOCKER_UNREACHABLE.
+ * Looks in the engine of the docker command. On a node, falls back to the engine of swarmd, because the user may have
+ * no docker command, or no permission to use it. Throws NOT_FOUND, USAGE, DOCKER_MISSING and DOCKER_UNREACHABLE.
  */
 export async function findLocalImage(app: App, image: string): Promise<LocalImage> {
   const docker = localEngine(app.io);

@@ -1,4 +1,7 @@
-/** Decides for which platforms a service is built. The machine that builds may have another processor. Pure. */
+/**
+ * Decides for which platforms a service is built, since the building machine may have another architecture than the
+ * nodes. No I/O.
+ */
 import { buildFor, hostOf, nativePlatform, platformText, type Build } from '../../engine/images/answers.js';
 import { matches, parseConstraint } from '../../model/service/constraint.js';
 import type { Node } from '../../proto/types.js';
@@ -10,8 +13,8 @@ export const meetsConstraints = ({ constraints }: Placed, node: Node): boolean =
   matches(constraints.map(parseConstraint), node);
 
 /**
- * Returns the platforms of the nodes that could run the service, sorted. Nodes that are down or drained count, because
- * other platforms would give the image another name, and so restart its tasks.
+ * Returns the platforms of the nodes that could run the service, sorted. Nodes that are down or drained are included,
+ * because a changed set of platforms would change the image's name, and so restart its tasks.
  */
 export function platformsFor(build: Placed, nodes: readonly Node[]): string[] {
   const described = nodes.filter(({ description }) => description !== null);
@@ -25,7 +28,7 @@ export function platformsFor(build: Placed, nodes: readonly Node[]): string[] {
 
 const distinct = (platforms: readonly string[]): string[] => [...new Set(platforms)].sort();
 
-/** `platform`: such as "linux/arm/v7". */
+/** Describes an image build for `platform`, such as "linux/arm/v7". */
 export function asBuild(platform: string): Build {
   const [os = '', architecture = '', variant = ''] = platform.split('/');
   return { platform: { os, architecture, variant }, isDefault: true, isPacked: false };

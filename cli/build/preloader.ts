@@ -1,12 +1,12 @@
-/** Has nodes load the layers that the manager has, while the next ones are uploaded. */
+/** Has nodes load the layers that the manager has already received, while the next layers are uploaded. */
 import type { LayersPreload } from '../../model/image/layers.js';
 import type { ClusterLayers } from '../containers/cluster-layers.js';
 
-/** It only saves time, so it reports no failure: loading the whole image meets the same one. */
+/** Preloading is only an optimization, so it reports no errors: the final load of the image hits the same error. */
 export class Preloader {
   readonly #cluster: Pick<ClusterLayers, 'preload'>;
   readonly #image: Pick<LayersPreload, 'image' | 'config'>;
-  /** Those that have not failed. */
+  /** The nodes on which preloading has not failed. */
   readonly #nodes: Set<string>;
   readonly #cancelled = new AbortController();
   #next = 0;
@@ -18,13 +18,16 @@ export class Preloader {
     this.#nodes = new Set(nodes);
   }
 
-  /** The manager has the lowest `count` layers. Of the offers during one request, the last is taken next. */
+  /**
+   * Notes that the manager has the lowest `count` layers. Calls during a running request are coalesced: the last count
+   * wins.
+   */
   offer(count: number): void {
     this.#next = count;
     this.#requests = this.#requests.then(() => this.#request());
   }
 
-  /** Waits for the present request, or the nodes would get its layers twice. */
+  /** Waits for the running request, or the nodes would get its layers twice. */
   finish(): Promise<void> {
     this.#next = 0;
     return this.#requests;
@@ -43,7 +46,7 @@ export class Preloader {
       for await (const { node, error } of this.#cluster.preload(preload, this.#cancelled.signal))
         if (error !== undefined) this.#nodes.delete(node);
     } catch {
-      this.#nodes.clear(); // such as a manager before 0.15.0
+      this.#nodes.clear(); // e.g. a manager older than 0.15.0
     }
   }
 }

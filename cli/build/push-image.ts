@@ -1,4 +1,4 @@
-/** Copies an image of this machine to nodes, under its own name. */
+/** `swarm image push`: copies an image from this machine to nodes, keeping its name. */
 import { buildFor, buildsOf, exportQuery, otherPlatform, type Build } from '../../engine/images/answers.js';
 import { swarmError } from '../../lib/errors.js';
 import { groupBy } from '../../lib/group-by.js';
@@ -11,7 +11,7 @@ import { ExportedImage, type ExportTools } from './exported-image.js';
 import { findLocalImage, type LocalImage } from './local-image.js';
 import type { Sender, Shipment } from './sender.js';
 
-/** Reports each node, and returns whether all have the image. */
+/** Prints the result for each node, and returns whether all nodes have the image. */
 export async function pushImage(
   app: App,
   { sender, ...tools }: ExportTools & { sender: Sender },

@@ -15,7 +15,10 @@ import type { BuiltImage, Variant } from './build-image.js';
 import { meetsConstraints } from './platforms.js';
 import type { Sender, Shipment } from './sender.js';
 
-/** An image on a node. Absent if the node neither needs nor has it, or can run none of its variants. */
+/**
+ * The state of one image on one node. There is no entry if the node neither needs nor has the image, or can run none of
+ * its variants.
+ */
 type Copy = { image: BuiltImage; node: NodeSpot; isNeeded: boolean } & (
   | { state: 'present' }
   | { state: 'lacking' | 'other content'; variant: Variant }
@@ -24,8 +27,8 @@ type Copy = { image: BuiltImage; node: NodeSpot; isNeeded: boolean } & (
 type Due = Extract<Copy, { variant: Variant }>;
 
 /**
- * One node that fails must not stop a deploy: it gets no task with the image until the managers have copied it there.
- * Throws IMAGE_NOT_SENT if no node has an image in the end.
+ * A failure on one node must not stop a deploy: that node gets no task with the image until the managers have copied
+ * the image there. Throws IMAGE_NOT_SENT if an image ends up on no node.
  */
 export async function sendImages(
   sender: Sender,
@@ -88,7 +91,8 @@ async function copyAt(
   const there = await nodeImages.inspect(node, name);
   if (!there) return isNeeded ? { ...place, state: 'lacking', variant } : undefined;
   if (!isSameImage(there, variant.inspected)) {
-    // Another build of the same sources has other times. A node that cannot compare gets the image again.
+    // A different id need not mean different content: a rebuild of the same sources has other timestamps. So compare
+    // the content digests. A node that cannot compute them gets the image again.
     const digests = await nodeImages.digests(node, name);
     const isGood = digests && isAsNamed(name, { digests: () => digests, variants: [...variants.keys()].join() });
     if (!isGood) return { ...place, state: isGood === false ? 'other content' : 'lacking', variant };
@@ -96,7 +100,7 @@ async function copyAt(
   return isUsable(there, node, choice) ? { ...place, state: 'present' } : { ...place, state: 'lacking', variant };
 }
 
-/** A node that lacks one name of the variant gets them all. */
+/** A variant may have several names. A node that lacks one of them gets them all. */
 function shipmentOf({ exported, inspected }: Variant, dues: readonly Due[]): Shipment {
   const [first, ...more] = [...new Set(dues.map(({ image }) => image))].map(({ name, variants }): ImageName => ({
     name,

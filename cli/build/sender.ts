@@ -1,6 +1,6 @@
 /**
- * Brings an image to nodes. The manager gets the layers that it lacks, once, and passes them on. Where that is not
- * possible, each node gets the whole image from here.
+ * Sends an image to nodes. The layers that the manager lacks are uploaded once, and the manager distributes them. If
+ * that is not possible, each node gets the whole image from this machine.
  */
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
@@ -22,7 +22,7 @@ import type { ExportedImage } from './exported-image.js';
 import { Preloader } from './preloader.js';
 import type { Spooled } from './spool.js';
 
-/** As many as Node.js has threads for. One alone would be slower than a fast network. */
+/** The size of Node.js's thread pool. A single compression thread would be slower than a fast network. */
 const AHEAD = 4;
 
 /** An image for one platform, and the nodes that lack it. */
@@ -30,21 +30,21 @@ export interface Shipment {
   image: ExportedImage;
   names: readonly [ImageName, ...ImageName[]];
   nodes: readonly NodeSpot[];
-  /** The ids of its layers, if they are known without an export. */
+  /** The ids of the image's layers, if they are known without an export. */
   layers: readonly string[] | undefined;
-  /** About as many bytes as its archive has. */
+  /** The approximate size of the image's archive, in bytes. */
   size: number;
-  /** Returns its archive with these names in it. */
+  /** Returns an archive of the whole image, tagged with these names. */
   whole(names: string[]): Promise<Readable>;
 }
 
 export interface Arrival {
   node: NodeSpot;
-  /** Why the node has not got the image. */
+  /** Set if the node did not get the image. */
   error?: Error;
 }
 
-/** RFC 8878. Node.js 20 cannot read it. */
+/** RFC 8878. Node.js 20 cannot decompress zstd. */
 const ZSTD = Buffer.from([0x28, 0xb5, 0x2f, 0xfd]);
 
 export class Sender {
@@ -60,7 +60,10 @@ export class Sender {
     this.#quiet = quiet;
   }
 
-  /** Yields each node when it has the image or has failed. Throws UPLOAD_BROKEN, and the manager's refusals. */
+  /**
+   * Yields a result for each node, when the node has the image or has failed. Throws UPLOAD_BROKEN, and the manager's
+   * errors.
+   */
   async *send(shipment: Shipment): AsyncGenerator<Arrival> {
     const waiting = new Map(shipment.nodes.map((node) => [node.nodeId, node]));
     try {
@@ -83,7 +86,7 @@ export class Sender {
       );
   }
 
-  /** Returns false if the manager cannot take them. */
+  /** Uploads the layers that the manager lacks. Returns false if the manager cannot accept layers. */
   async #sendLayers({ image, names: [{ name }], nodes, layers }: Shipment): Promise<boolean> {
     const missing = await this.#cluster.missing({ image: name, layers: layers ?? (await image.config()).layers });
     if (!missing) return false;
@@ -100,7 +103,7 @@ export class Sender {
     const progress = new UploadProgress(this.#io, { what: counted(files.size, 'layer'), size, quiet: this.#quiet });
     let [kept, left] = [0, size];
     try {
-      // One after another from the lowest, so that an upload that breaks has finished as many as possible.
+      // Layers are sent one at a time from the lowest, so that an interrupted upload has completed as many as possible.
       for (const [id, file] of files) {
         if (left >= limits.preload_bytes_min) preloader.offer(config.layers.indexOf(id));
         await this.#cluster.send(name, id, Readable.from(piecesOf(file, progress), { objectMode: false }));
@@ -120,7 +123,7 @@ export class Sender {
   }
 
   async #sendWhole(shipment: Shipment, node: NodeSpot): Promise<void> {
-    // A request has room for the variants of only one name.
+    // One request can carry only one `variants` value, so names are grouped by that value.
     for (const variants of new Set(shipment.names.map((one) => one.variants))) {
       const archive = await shipment.whole(
         shipment.names.flatMap((one) => (one.variants === variants ? one.name : [])),
@@ -136,7 +139,7 @@ export class Sender {
 const beginsWith = async (file: Spooled, magic: Buffer): Promise<boolean> =>
   magic.equals(await buffer(file.read(magic.length)));
 
-/** Yields the layer in gzip. */
+/** Yields the layer gzip-compressed, and reports the progress. */
 async function* piecesOf(file: Spooled, progress: UploadProgress): AsyncGenerator<Buffer> {
   for await (const { bytes, share } of (await beginsWith(file, GZIP)) ? asItIs(file) : gzipped(file.read())) {
     yield bytes;
@@ -149,16 +152,16 @@ async function* asItIs(file: Spooled): AsyncGenerator<Piece> {
 }
 
 const compress = promisify(gzip);
-/** Against zlib's default of 6, it saves a fifth of the time or more, and sends less than 1% more. */
+/** Compared with zlib's default of 6, this level saves at least a fifth of the time, and sends less than 1% more. */
 const LEVEL = 5;
 
-/** A piece of a layer as it is sent, and how many of the layer's bytes it stands for. */
+/** A chunk of a layer as it is sent, and the number of the layer's original bytes that the chunk covers. */
 interface Piece {
   bytes: Buffer;
   share: number;
 }
 
-/** Compresses the pieces side by side. Each becomes a member of one gzip file (RFC 1952, 2.2). */
+/** Compresses chunks in parallel. Each chunk becomes a member of one gzip file (RFC 1952, 2.2). */
 async function* gzipped(pieces: AsyncIterable<Buffer>): AsyncGenerator<Piece> {
   const begun: Promise<Piece>[] = [];
   for await (const piece of pieces) {

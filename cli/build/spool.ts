@@ -1,4 +1,6 @@
-/** Keeps files for a while in a temporary file without a name, so that even a killed command leaves nothing behind. */
+/**
+ * Buffers files in one temporary file that is unlinked at once, so that even a killed command leaves nothing behind.
+ */
 import { randomBytes } from 'node:crypto';
 import { open, rm, type FileHandle } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -8,7 +10,7 @@ import { noteSpent } from '../../lib/spent-buffers.js';
 
 export interface Spooled {
   size: number;
-  /** Yields its first bytes, or all. May be called several times. */
+  /** Yields the file's first `bytes` bytes, or all of them. May be called several times. */
   read(bytes?: number): AsyncIterable<Buffer>;
 }
 
@@ -18,7 +20,7 @@ export class Spool {
   #file: FileHandle | undefined;
   #end = 0;
 
-  /** Takes one file at a time. Throws FILE_UNWRITABLE. */
+  /** Appends a file. Calls must not overlap. Throws FILE_UNWRITABLE. */
   async add(content: AsyncIterable<Buffer>): Promise<Spooled> {
     const file = (this.#file ??= await openNameless().catch(unwritable));
     const start = this.#end;
@@ -39,7 +41,7 @@ export class Spool {
   }
 }
 
-/** A layer of small files comes in small pieces, and each write takes a turn of the event loop. */
+/** A layer of small files arrives in small chunks, and each write would take a turn of the event loop. */
 async function* joined(content: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   const pieces: Buffer[] = [];
   let bytes = 0;

@@ -1,7 +1,8 @@
 /**
- * For the classic builder, the docker command adds a Dockerfile from outside to the context under a random name, and
- * adds that name to `.dockerignore`. `COPY . .` takes this file, so no two builds are equal. Here the docker command
- * packs the context for us first, so its rules for ignoring files hold, and a pattern replaces the random name.
+ * Makes builds with the classic builder reproducible. If the Dockerfile is outside the context, the docker command adds
+ * it under a random name, and lists that name in `.dockerignore`. `COPY . .` copies `.dockerignore`, so no two builds
+ * would be equal. To avoid that, the docker command first packs the context for a fake engine, which keeps its ignore
+ * rules in effect, and the random name in `.dockerignore` is then replaced with a fixed pattern.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -14,7 +15,7 @@ import type { ServiceBuild } from '../../stackfiles/builds.js';
 import type { Io } from '../app.js';
 
 export interface PackedContext {
-  /** The name of the Dockerfile in it. */
+  /** The Dockerfile's name in the archive. */
   dockerfile: string;
   archive: AsyncIterable<Buffer>;
 }
@@ -31,7 +32,10 @@ export function isUnsteady({ context, dockerfile, dockerfile_inline: inline }: S
   return relative(realpathSync(context), realpathSync(dockerfile)).startsWith(`..${sep}`);
 }
 
-/** Calls `use` without a context if the docker command has packed none. A plain build then tells why, or works. */
+/**
+ * Calls `use` with the packed context, or without one if the docker command packed none. A plain build then either
+ * reports the reason, or works.
+ */
 export async function withSteadyContext<Result>(
   { env }: Pick<Io, 'env'>,
   { context, dockerfile = '', dockerfile_inline: inline }: Sources,
@@ -49,11 +53,11 @@ export async function withSteadyContext<Result>(
   const socket = join(folder, 'socket');
   try {
     await once(server.listen(socket), 'listening');
-    // Without the user's settings, it asks no credential helper and goes to no other engine.
+    // Without the user's settings, the docker command calls no credential helper and contacts no other engine.
     const own = { PATH: env['PATH'], DOCKER_CONFIG: folder, DOCKER_HOST: `unix://${socket}`, DOCKER_BUILDKIT: '0' };
     const args = ['build', `--file=${inline === undefined ? dockerfile : '-'}`, context];
     const docker = spawn('docker', args, { env: own, stdio: ['pipe', 'ignore', 'ignore'] });
-    docker.stdin.on('error', () => undefined).end(inline); // it may end without reading
+    docker.stdin.on('error', () => undefined).end(inline); // docker may exit without reading
     const ended = new Promise<undefined>((resolve) =>
       docker.on('error', () => undefined).once('close', () => resolve(undefined)),
     );
@@ -64,7 +68,10 @@ export async function withSteadyContext<Result>(
   }
 }
 
-/** The pattern is as long as the name, so the archive stays valid. No header has the name after a line break. */
+/**
+ * Replaces the line with `name` in `.dockerignore` with a wildcard pattern. The pattern is as long as the name, so the
+ * archive stays valid. Tar headers are not affected, since none has the name after a line break.
+ */
 export async function* withPatternFor(name: string, archive: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   const line = Buffer.from(`\n${name}\n`);
   const pattern = `\n${name.replace(/[0-9a-f]+$/, (random) => '?'.repeat(random.length))}\n`;

@@ -8,9 +8,9 @@ import { humanDuration } from '../../lib/human.js';
 import type { Finding } from '../../host/check.js';
 
 const TIMEOUT_MS = 3_000;
-/** How long to wait until a host refuses a datagram. A host that accepts it sends nothing. */
+/** How long to wait for a host to refuse a datagram. A host that accepts the datagram sends nothing. */
 const REFUSAL_MS = 500;
-/** Managers report their time in whole seconds, and late if they are busy. */
+/** The tolerance is large, since managers report their time in whole seconds, and late if they are busy. */
 const AHEAD_MOST_MS = 20_000;
 
 export interface Reach {
@@ -23,17 +23,18 @@ export interface Reach {
 
 export interface Peer {
   name: string;
-  /** Address of its manager, as host:port. */
+  /** The address of the node's manager, as host:port. */
   manager?: string;
-  /** Its endpoint of the overlay networks: an address and a UDP port. */
+  /** The node's endpoint for overlay networks: an address and a UDP port. */
   data?: { host: string; port: number };
-  /** Its WireGuard endpoint. Only set if it is in use: otherwise the port is closed. */
+  /** The node's WireGuard endpoint. Only set if WireGuard is in use, since the port is closed otherwise. */
   encrypted?: { host: string; port: number };
   /**
-   * There are encrypted networks, and the node runs no task in any other network. So the port in `data` may be closed.
+   * True if there are encrypted networks, and the node runs no task in an unencrypted network. The port in `data` may
+   * then be closed.
    */
   lacksOpenNetworks?: boolean;
-  /** Asks the managers for the state of its networks. This takes them a moment. */
+  /** Asks the managers for the state of the node's networks, which takes a moment. */
   networks?: () => Promise<NetworksThere>;
 }
 
@@ -43,7 +44,7 @@ export async function checkPeers(reach: Reach, peers: readonly Peer[]): Promise<
   return (await Promise.all(peers.map((peer) => checkPeer(reach, peer)))).flat();
 }
 
-/** Returns what was checked as one finding, and what cannot be checked as another one. */
+/** Returns one finding for all checks that ran, and one finding for each check that could not run. */
 async function checkPeer(reach: Reach, peer: Peer): Promise<Finding[]> {
   const { name, manager, data, encrypted, lacksOpenNetworks = false, networks } = peer;
   const said: string[] = [];
@@ -90,8 +91,8 @@ async function checkPeer(reach: Reach, peer: Peer): Promise<Finding[]> {
 }
 
 /**
- * Returns what to do about a failed port. `there` is set if the node refused the datagram. A node with an overlay
- * network keeps the port open, so only a firewall can refuse.
+ * Returns what to do about a failed port. `networkState` is set if the node refused the datagram. A node with an
+ * overlay network keeps the port open, so the refusal must then come from a firewall.
  */
 function adviceFor(name: string, port: number, there: NetworksThere | undefined): string {
   if (!there) return `Check that ${name} is up, and that its firewall opens UDP port ${port} to all nodes`;
@@ -129,7 +130,8 @@ export const reachOver = (clock: Clock): Reach => ({
     }),
   ahead: (host, port) =>
     new Promise((resolve) => {
-      // Every answer contains the time. The certificate is not checked: if the clocks differ, it would be refused.
+      // Every response has a Date header. The certificate is not verified, since it would be rejected if the clocks
+      // differ.
       const session = connectHttp2(`https://${host.includes(':') ? `[${host}]` : host}:${port}`, {
         rejectUnauthorized: false,
       });

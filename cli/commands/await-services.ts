@@ -1,4 +1,4 @@
-/** Waits until services have converged, and shows their progress. */
+/** Waits until services have converged (all desired tasks run the current specification), and shows their progress. */
 import { Option, type Command } from 'commander';
 import type { Nanos } from '../../lib/clock.js';
 import type { Case } from '../../model/convergence/judge.js';
@@ -13,9 +13,12 @@ import { VerdictView } from '../progress/verdicts.js';
 export interface WaitFlags {
   detach?: boolean;
   quiet?: boolean;
-  /** 0: no limit. */
+  /** 0 means no limit. */
   timeout?: Nanos;
-  /** As for `VerdictView`. */
+  /**
+   * On a terminal: the names of the services that change. Other services get a progress line only while they lack
+   * tasks.
+   */
   focus?: ReadonlySet<string>;
 }
 
@@ -33,7 +36,7 @@ export function addTimeoutOption(
 
 interface Waiting extends Omit<Case, 'serviceIds'> {
   services: readonly { id: string; name: string }[];
-  /** Command that shows the progress after Ctrl-C. */
+  /** Command that the user is told to run after Ctrl-C, to check the progress. */
   hint: string;
 }
 

@@ -4,7 +4,7 @@ import { complete, type Commands } from '../complete.js';
 import { forBash, readTyped } from '../typed-word.js';
 import type { AddCommand } from './shared.js';
 
-/** Each script asks this command for suggestions, and suggests files if there are none. */
+/** Each script calls `swarm completion` for suggestions, and falls back to file names if there are none. */
 const SCRIPTS = {
   bash: `_swarm() {
   local word

@@ -1,4 +1,4 @@
-/** Says how many requests a change has held or lost. */
+/** Reports how many HTTP requests the proxy held back or lost while a change restarted services. */
 import { plural } from '../../lib/format.js';
 import type { Service } from '../../proto/types.js';
 import { watchDisruptions } from '../../stackfiles/deploy/disruptions.js';
@@ -7,7 +7,10 @@ import { contextOf } from '../cluster-client.js';
 import { exitCodes, type ExitCode } from '../exit-codes.js';
 import type { WaitFlags } from './await-services.js';
 
-/** `change` changes `services`, and waits for the result unless `--detach` is given. */
+/**
+ * Runs `change`, which must update `services` and wait for the result. Reports nothing with `--detach`, where `change`
+ * does not wait.
+ */
 export async function reportingDisruptions(
   app: App,
   services: readonly Service[],

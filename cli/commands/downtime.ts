@@ -3,7 +3,7 @@ import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.j
 import type { App } from '../app.js';
 import { asLines } from '../render/visible.js';
 
-/** Says on stderr what a command is about to take down, and adds that to its result. */
+/** Prints on stderr which services a command is about to take down, and adds them to the command's result. */
 export function announceDowntimes(
   { io, result }: Pick<App, 'io' | 'result'>,
   downtimes: readonly ServiceDowntime[],

@@ -1,4 +1,7 @@
-/** The managers' stream of log lines. With `follow`, it continues at another manager when one is lost. */
+/**
+ * Streams log lines from the managers. With `follow`, the stream fails over to another manager when its manager is
+ * lost.
+ */
 import { sleep, type Clock, type Millis } from '../../lib/clock.js';
 import type { LogLine } from '../../proto/gen/swarm/v1/LogLine.js';
 import type { LogOptionsInput } from '../../proto/gen/swarm/v1/LogOptions.js';
@@ -7,10 +10,10 @@ import type { ServiceLogsResponse } from '../../proto/gen/swarm/v1/ServiceLogsRe
 import type { App } from '../app.js';
 import { waitingFor } from '../progress/waiting.js';
 
-/** Together longer than an election. */
+/** All attempts together take longer than a leader election. */
 const TRIES_MAX = 12;
 const PAUSE: Millis = 1_000;
-/** A task that has been quiet for longer has no lines under way. */
+/** A task that has been quiet for longer than this has no lines in flight. */
 const RECENT: Millis = 60_000;
 
 /** Ends when `signal` is aborted. */
@@ -38,14 +41,14 @@ export async function* logStream(
   }
 }
 
-/** How far a stream has come for each task, so that the next stream neither repeats nor skips lines. */
+/** Tracks the position of each task in the log stream, so that a resumed stream neither repeats nor skips lines. */
 export class LogPosition {
   readonly #options: LogOptionsInput;
   readonly #clock: Clock;
   readonly #begunAt: Millis;
-  /** The last line of each task and stream: its time on its node, and when it arrived. */
+  /** The last line for each task's stdout and stderr: its timestamp from the node, and when it arrived here. */
   readonly #last = new Map<string, { timestamp: string; arrivedAt: Millis }>();
-  /** The times of these lines when the current stream began. */
+  /** The timestamps of `#lastLines` when the current stream began. Lines up to these timestamps are duplicates. */
   #shown = new Map<string, string>();
   #streams = 0;
 
@@ -55,7 +58,7 @@ export class LogPosition {
     this.#begunAt = clock.now();
   }
 
-  /** Returns the options of the next stream. */
+  /** Returns the options with which to open the first stream, or to resume after the previous stream. */
   resume(): LogOptionsInput {
     if (this.#streams++ === 0) return this.#options;
     const last = [...this.#last.values()];
@@ -66,12 +69,13 @@ export class LogPosition {
       .map(({ timestamp }) => timestamp)
       .sort();
     if (since !== undefined) return { ...this.#options, tail: -1, since };
-    // No line has come yet. With `--tail 0`, the same options would skip those that were written meanwhile.
+    // No line has arrived yet. With `--tail 0`, the original options would skip the lines that were written in the
+    // meantime.
     if (this.#options.tail !== 0) return this.#options;
     return { ...this.#options, tail: -1, since: new Date(this.#begunAt).toISOString() };
   }
 
-  /** Returns the lines that no earlier stream has brought. */
+  /** Returns the lines that no earlier stream has delivered, and advances the position. */
   pass(lines: readonly LogLine[]): LogLine[] {
     const arrivedAt = this.#clock.monotonic();
     return lines.filter(({ task_id, stream, timestamp }) => {

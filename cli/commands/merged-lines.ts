@@ -5,11 +5,11 @@ import type { Cancel, Clock, Millis } from '../../lib/clock.js';
 import type { LogLine } from '../../proto/gen/swarm/v1/LogLine.js';
 
 /**
- * Memory for lines that wait for older ones. It is enough for logs that people read. Longer logs are sorted only as
- * well as the nodes are equally fast.
+ * Size of the sort buffer. This is enough for logs that people read. Longer logs are sorted only approximately,
+ * depending on how evenly the nodes deliver.
  */
 const WAITING_BYTES_MAX = 64 * 1024 * 1024;
-/** Memory of a line besides its text. */
+/** Memory that a line takes in addition to its text. */
 const LINE_BYTES = 200;
 
 export class MergedLines {
@@ -20,7 +20,7 @@ export class MergedLines {
   constructor(most = WAITING_BYTES_MAX) {
     this.#most = most;
   }
-  /** Adds lines. Returns those that can wait no longer, the oldest first. */
+  /** Buffers lines. If the buffer is over its limit, removes and returns the older half, oldest first. */
   take(lines: readonly LogLine[]): LogLine[] {
     for (const line of lines) {
       this.#lines.push(line);
@@ -31,14 +31,14 @@ export class MergedLines {
     for (const line of oldest) this.#bytes -= bytesOf(line);
     return oldest;
   }
-  /** Returns all remaining lines. */
+  /** Empties the buffer, and returns its lines in order. */
   rest(): LogLine[] {
     const rest = this.#sorted();
     this.#lines = [];
     this.#bytes = 0;
     return rest;
   }
-  /** Keeps the order of lines with the same time. */
+  /** The sort is stable: lines with the same timestamp keep their order. */
   #sorted(): LogLine[] {
     return this.#lines.sort((a, b) => (a.timestamp < b.timestamp ? -1 : a.timestamp > b.timestamp ? 1 : 0));
   }
@@ -46,10 +46,13 @@ export class MergedLines {
 
 const bytesOf = ({ data }: LogLine): number => data.length + LINE_BYTES;
 
-/** How long after its first part a followed stream still brings lines of the past. No node says where these end. */
+/**
+ * How long after its first part a followed stream is assumed to deliver its backlog (the lines that already existed).
+ * Nodes do not mark the end of the backlog.
+ */
 const PAST_MS: Millis = 500;
 
-/** Passes the parts of a followed stream on, and says once when the lines that existed before have probably come. */
+/** Passes on the parts of a followed stream, and yields 'end of past' once, when the backlog has probably arrived. */
 export async function* withEndOfPast<Part>(
   parts: AsyncIterable<Part>,
   clock: Clock,

@@ -1,4 +1,7 @@
-/** The consent that a command needs before it gives a service older data. */
+/**
+ * `--accept-older-data`: the managers refuse a change that would give a service older data than it last wrote, unless
+ * the user consents.
+ */
 import { Option } from 'commander';
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
 import type { DataConsent } from '../../stackfiles/deploy/consent.js';
@@ -8,7 +11,10 @@ import { confirm } from './shared.js';
 export const createOlderDataOption = (): Option =>
   new Option('--accept-older-data', 'Go on even if a service gets older data than it has last written');
 
-/** Runs `change`. If that is refused for older data, a user at a terminal may agree, and it runs again. */
+/**
+ * Runs `change`. If it is refused with OLDER_DATA and the user is at a terminal, asks for consent and runs `change`
+ * again.
+ */
 export async function runWithConsent<Result>(
   app: App,
   { acceptOlderData }: DataConsent,

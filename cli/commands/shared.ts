@@ -1,3 +1,4 @@
+/** Helpers that many commands share: the flags of lists and `inspect`, common lookups, and confirmation prompts. */
 import type { Command } from 'commander';
 import { makeNetwork } from '../../proto/objects.js';
 import type { Network, Service, Task } from '../../proto/types.js';
@@ -12,7 +13,7 @@ import { pausedLines } from '../../model/convergence/paused.js';
 import { nodeName } from '../../model/node/name.js';
 import { asLines } from '../render/visible.js';
 
-/** Adds the operands, options and work of a command to `command`, which already has its name. */
+/** Adds the operands, options and action of a command to `command`, which already has its name. */
 export type AddCommand = (command: Command, app: App) => void;
 
 export interface ListOptions {
@@ -49,10 +50,10 @@ export function listRequest({ filter }: ListOptions, more: Record<string, string
   return { filters };
 }
 
-/** Scripts request a format or only ids, and get no notes. */
+/** Whether the output is for a person and may have notes. Scripts pass --format or --quiet. */
 export const isForPeople = ({ format, quiet }: ListOptions): boolean => format === undefined && !quiet;
 
-/** Prints paused, waiting and missed updates on stderr. */
+/** Prints notes on stderr about updates that are paused or wait for a promotion, and about missed automatic updates. */
 export function noteProblems({ io }: App, services: readonly Service[], options: ListOptions): void {
   if (isForPeople(options))
     io.err(asLines([...pausedLines(services), ...canaryLines(services), ...autoUpdateProblems(services)]));
@@ -76,7 +77,7 @@ export async function listTasks({ cluster }: App, request: ReturnType<typeof lis
   return (await cluster.listTasks(request)).tasks;
 }
 
-/** Returns the names of nodes by id, or none if `resolve` is false. */
+/** Returns the names of nodes by id, or an empty map if `resolve` is false. */
 export async function nodeNames({ cluster }: App, resolve: boolean): Promise<ReadonlyMap<string, string>> {
   if (!resolve) return new Map();
   const { nodes } = await cluster.listNodes({});
@@ -84,8 +85,9 @@ export async function nodeNames({ cluster }: App, resolve: boolean): Promise<Rea
 }
 
 /**
- * Calls `act` for each item. Like Docker, reports errors, and continues with the next, unless the next would fail for
- * the same reason, after the same wait. `prefix` returns the beginning of the message.
+ * Calls `action` for each item. Like Docker, prints an error and continues with the next item. Stops after a
+ * cluster-wide error, because every other item would fail in the same way after the same timeout. `getErrorPrefix`
+ * returns text to put before an item's error.
  */
 export async function forEach<Item>(
   app: App,
@@ -106,10 +108,13 @@ export async function forEach<Item>(
   }
   return code;
 }
-/** Errors that concern every item: no manager can do anything now, or the daemon on this host does not answer. */
+/** Errors that affect every item: the managers have no quorum, or the daemon does not respond. */
 const OF_SWARM = ['QUORUM_LOST', 'RAFT_NO_QUORUM', 'NO_ANSWER'] as const;
 
-/** Asks Docker's question before an action that cannot be undone. Every answer but "y" means no, and so does `--format json`. */
+/**
+ * Asks a yes/no question as Docker does, before an irreversible action. Any answer but "y" means no. With `--format
+ * json`, returns false without asking.
+ */
 export async function confirm({ io, result }: App, question: string, giveUp?: AbortSignal): Promise<boolean> {
   if (result.isAsked) return false;
   return (await io.readLine(`${question} [y/N] `, giveUp)).trim().toLowerCase() === 'y';

@@ -1,4 +1,4 @@
-/** What the commands `stop` and `start` of services and stacks share. */
+/** The actions of `service stop`, `service start`, `stack stop` and `stack start`. */
 import { pausedLines } from '../../model/convergence/paused.js';
 import { dependentsFirst } from '../../model/stack/dependency-order.js';
 import type { Service } from '../../proto/types.js';
@@ -7,7 +7,7 @@ import type { ExitCode } from '../exit-codes.js';
 import { asLines } from '../render/visible.js';
 import { converge, type WaitFlags } from './await-services.js';
 
-/** `hint`: the command that shows the state of the services. */
+/** `hint` is the command that shows the state of the services. */
 export type Switch = (app: App, services: readonly Service[], hint: string, flags: WaitFlags) => Promise<ExitCode>;
 
 export const stopServices: Switch = async (app, services, hint, flags) => {

@@ -3,7 +3,7 @@ import type { Task } from '../../proto/types.js';
 import type { App } from '../app.js';
 import { listTasks } from './shared.js';
 
-/** Returns the tasks of services. Ignores services that are removed meanwhile. */
+/** Returns the tasks of the services. Skips a service that has been removed in the meantime. */
 export async function tasksOf(app: App, serviceIds: Iterable<string>): Promise<Task[]> {
   const tasks: Task[] = [];
   for (const id of new Set(serviceIds)) {

@@ -17,7 +17,7 @@ export class Copied {
     this.#isShown = !quiet && io.terminalSize !== undefined;
   }
 
-  /** Shows the progress of a copy that begins now. `bytes` returns how much has been copied. */
+  /** Shows the progress of a copy that begins now. */
   follow(bytes: () => number): void {
     if (!this.#isShown) return;
     this.#cancel?.();

@@ -40,13 +40,13 @@ export async function copyIn(from: string, inside: Inside, { follow, signal, cop
     return put(folder, packedAs({ ...entryOf(target, source), linkname: readlinkSync(from) }));
   if (!source.isFile()) throw unfit(`${from} is neither a folder nor a file`);
   const entry = entryOf(target, source);
-  // With a known length, the request has no chunks that programs on its way would have to decode.
+  // With a known length, the request needs no chunked encoding, which each proxy on the way would have to decode.
   return put(folder, packedAs(entry, contentOf(from, source.size)), archiveSize(entry));
 }
 
 /**
- * Returns as much of a file as it had when its size was read, because a log may grow. Throws FILE_UNREADABLE before
- * anything in the container changes.
+ * Streams only the first `size` bytes of a file, because a file such as a log may grow after its size was read. Opens
+ * the file at once, to throw FILE_UNREADABLE before anything in the container changes.
  */
 function contentOf(path: string, size: number): Readable | undefined {
   try {
@@ -59,7 +59,7 @@ function contentOf(path: string, size: number): Readable | undefined {
   }
 }
 
-/** Sends an archive as it is. */
+/** Extracts a tar archive at a path in a container. Resolves to the number of bytes sent. */
 export async function upload(
   { engine, place, path }: Inside,
   archive: Readable,
@@ -86,7 +86,7 @@ function entryOf(path: string, stats: Stats): Entry {
   };
 }
 const PERMISSIONS = 0o7777;
-/** Large chunks, because each one wakes every program on its way. */
+/** Chunks are large, because each chunk wakes every proxy on the way. */
 const READ_BYTES = 1024 * 1024;
 
 function counting(source: Readable): { counted: Readable; count: () => number } {

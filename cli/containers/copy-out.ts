@@ -48,13 +48,13 @@ export async function copyOut(
   return unpack(answer, to, clock, isContent || isRenamed ? ['--strip-components=1'] : []);
 }
 
-/** Writes the archive as it is. */
+/** Writes the tar archive of a path in a container to `output`. */
 export async function download({ engine, place, path }: Inside, output: Writable, signal: AbortSignal): Promise<void> {
   await pipeline(await engine.stream('GET', place, 'archive', { query: { path }, signal }), output, { end: false });
 }
 
 /**
- * Unpacks next to the destination first, so that the destination never contains a partial copy. `isContent`: the
+ * Unpacks next to the destination first, so that the destination never contains a partial copy. If `isContent`, the
  * archive begins with "./", which becomes the new folder.
  */
 async function unpackAs(
@@ -68,7 +68,7 @@ async function unpackAs(
     mkdirSync(inner);
     const bytes = await unpack(archive, inner, clock);
     const [name = '.'] = isContent ? [] : readdirSync(inner);
-    // otherwise ext4 writes the whole file to the disk before the rename replaces the old one
+    // Remove first, or ext4 would flush the whole new file to disk before the rename replaces the old file.
     rmSync(to, { force: true });
     renameSync(join(inner, name), to);
     return bytes;
@@ -77,7 +77,7 @@ async function unpackAs(
   }
 }
 
-/** Returns where a path on this host leads. Follows links, even to a target that does not exist. */
+/** Follows symbolic links on this host, even to a target that does not exist. */
 function destinationOf(path: string): string {
   let to = path;
   for (let links = 0; links < LINKS_MAX && statOf(to, false)?.isSymbolicLink(); links++)

@@ -1,4 +1,7 @@
-/** The engine of a task's node, reached through the daemon that the command talks to. */
+/**
+ * The CLI's client for the Docker engine of any node. Requests go to the daemon that the command talks to, which
+ * forwards them to the node.
+ */
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { EngineClient, EngineFailure, type CallOptions, type ClientOptions } from '../../engine/client.js';
@@ -32,8 +35,8 @@ export class NodeEngine {
   }
 
   /**
-   * `path`: relative for the container, such as "exec", and absolute for its node, such as "/images/load". Throws
-   * EngineFailure.
+   * A relative `path`, such as "exec", addresses the target's container. An absolute path, such as "/images/load",
+   * addresses the target's node. Throws EngineFailure.
    */
   async post<Answer>(place: Spot, path: string, options: CallOptions = {}): Promise<Answer> {
     return this.#reached(this.#client.post<Answer>(pathOf(place, path), this.#said(options)), place);
@@ -41,21 +44,21 @@ export class NodeEngine {
   async get<Answer>(place: Spot, path: string, query: CallOptions['query'] = {}): Promise<Answer> {
     return this.#reached(this.#client.get<Answer>(pathOf(place, path), query, this.#headers), place);
   }
-  /** Returns an answer to read as a stream. Throws EngineFailure. */
+  /** Returns the response as a stream. Throws EngineFailure. */
   stream(method: string, place: Spot, path: string, options: CallOptions = {}): Promise<IncomingMessage> {
     return this.#reached(this.#client.stream(method, pathOf(place, path), this.#said(options)), place);
   }
-  /** Opens a connection that leaves HTTP after its headers. Throws EngineFailure. */
+  /** Opens a connection that is upgraded from HTTP to a raw stream. Throws EngineFailure. */
   upgrade(place: Place, path: string, options: CallOptions = {}): Promise<Duplex> {
     return this.#reached(this.#client.upgrade(pathOf(place, path), this.#said(options)), place);
   }
 
-  /** Posts to the daemon itself, which needs no manager for that. */
+  /** Posts to the connected daemon itself, which works without a manager. */
   postHere<Answer>(path: string): Promise<Answer> {
     return this.#reached(this.#client.post<Answer>(path, this.#said({})));
   }
 
-  /** Requests something of the whole cluster. */
+  /** Sends a GET to the connected daemon without naming a node, as for requests about the whole cluster. */
   ofSwarm<Answer>(path: string, query: CallOptions['query'] = {}): Promise<Answer> {
     return this.#reached(this.#client.get<Answer>(path, query, this.#headers));
   }
@@ -64,8 +67,8 @@ export class NodeEngine {
   }
 
   /**
-   * Returns the reason why a connection broke that worked before: either the daemon, which forwards it, has
-   * ended, or the node is lost.
+   * Returns the error for a connection that worked and then broke: either the forwarding daemon has exited, or the node
+   * is lost.
    */
   async lost(node: string, cause: unknown): Promise<SwarmError> {
     if (!(await this.#endpoint.answers())) return swarmError('DAEMON_LOST', {}, { cause });
@@ -74,8 +77,8 @@ export class NodeEngine {
   }
 
   /**
-   * Adds advice to the error if no connection could be made. Later errors, such as those of a file that is read for an
-   * upload, stay as they are.
+   * Adds advice to the error if no connection could be made. Later errors, such as read errors of an uploaded file, are
+   * passed on unchanged.
    */
   async #reached<Answer>(answer: Promise<Answer>, { node, name = node }: Partial<Spot> = {}): Promise<Answer> {
     try {
@@ -92,7 +95,7 @@ export class NodeEngine {
     const isUnknown = error instanceof EngineFailure && error.message === 'page not found';
     if (!isUnmet && !isUnknown) return error;
     if (isUnmet && !(await this.#endpoint.answers())) return error;
-    // An earlier version has no such socket, or forwards the request to its engine.
+    // An older daemon has no Docker API socket, or forwards the request to its engine.
     const suggestion = '. After an upgrade, restart it';
     return swarmError(
       'UNIMPLEMENTED',

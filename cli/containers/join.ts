@@ -1,4 +1,4 @@
-/** Connects a program in a container to the streams of this process. */
+/** Connects a program in a container to this process's stdin, stdout and stderr, for `exec`, `attach` and `run`. */
 import type { Duplex } from 'node:stream';
 import { sleep, type Cancel, type Clock, type Millis } from '../../lib/clock.js';
 import type { App } from '../app.js';
@@ -14,17 +14,17 @@ export interface Joining {
   /** Called at the start, and when the terminal's size changes. */
   onSize: (size: { rows: number; columns: number }) => Promise<unknown>;
   clock: Clock;
-  /** Keys that end this command, but not the program. */
+  /** The keys that detach this command and leave the program running. */
   detachKeys: string;
 }
 
-/** Attempts to set the size. A program that has not started yet has no terminal, and neither has one that has ended. */
+/** Resizing is retried: a program has no terminal before it has started, or after it has exited. */
 const SIZE_TRIES = 5;
 const SIZE_PAUSE: Millis = 20;
 const yes = (): boolean => true;
 const no = (): boolean => false;
 
-/** How the program ended, as far as the stream shows. A broken connection also looks like an end. */
+/** Why the stream ended. A broken connection also counts as 'ended'. */
 export type Ended = 'ended' | 'detached';
 
 /** Tells the user that the program keeps running, with Docker's message and exit code. */
@@ -62,7 +62,7 @@ export function joinStreams(terminal: Terminal, stream: Duplex, options: Joining
     if (tty) stops.push(terminal.raw());
     const note = (chunk: Buffer): void => {
       typed = Buffer.concat([typed, chunk]).subarray(-keys.length);
-      // The engine reports these keys as an error in the program's output, so the rest of the output is dropped.
+      // The engine reports the detach keys as an error in the program's output, so the rest of the output is dropped.
       if (!isLeft()) return;
       stream.unpipe(into).resume();
       into.end();
@@ -78,7 +78,7 @@ export function joinStreams(terminal: Terminal, stream: Duplex, options: Joining
   return ended.finally(() => stops.forEach((stop) => stop()));
 }
 
-/** Returns the bytes that keys such as "ctrl-p,ctrl-q", in Docker's notation, send. */
+/** Converts keys in Docker's notation, such as "ctrl-p,ctrl-q", to the bytes that they send. */
 function keysOf(text: string): Buffer {
   const codes = text.split(',').map((key) => {
     const code = (/^ctrl-(.)$/i.exec(key)?.[1] ?? key).toUpperCase().charCodeAt(0);

@@ -1,4 +1,4 @@
-/** Requests to the engines of all nodes. */
+/** Helpers for commands that send a request to the engines of many nodes. */
 import { Readable } from 'node:stream';
 import { hostOf, type Host } from '../../engine/images/answers.js';
 import { hasCode } from '../../lib/errors.js';
@@ -11,7 +11,7 @@ import { nodeName } from '../../model/node/name.js';
 import type { ExitCode } from '../exit-codes.js';
 import { naturalOrder } from '../../lib/human.js';
 
-/** A whole node, as NodeEngine needs it. */
+/** A node as the target of an engine request. `id` is the container's id, which is empty for a whole node. */
 export interface NodeSpot {
   nodeId: string;
   id: '';
@@ -40,14 +40,14 @@ export async function findNodes(app: App, refs: readonly string[] = []): Promise
   });
 }
 
-/** Asks several nodes at a time. Returns the answers in the order of the nodes. */
+/** Queries several nodes at a time. Returns the results in the order of the nodes. */
 export const askEach = <Asked, Answer>(
   nodes: readonly Asked[],
   ask: (node: Asked) => Promise<Answer>,
 ): Promise<Answer[]> =>
   Readable.from(nodes).map(ask, { concurrency: limits.nodes_asked_max }).toArray() as Promise<Answer[]>;
 
-/** Calls `act` for each node. Reports errors, and continues with the next node. */
+/** Calls `action` for each node. Reports errors, and continues with the next node. */
 export const onEach = (
   app: App,
   nodes: readonly NodeSpot[],

@@ -1,4 +1,4 @@
-/** The images in the engines of nodes. */
+/** Inspects and loads images in the engines of nodes. */
 import { PassThrough, type Readable } from 'node:stream';
 import { json, text } from 'node:stream/consumers';
 import {
@@ -20,7 +20,7 @@ export interface Inspected extends ImageContent, InspectedImage {
   /** Names with tags. The engine leaves out its default registry: "busybox:latest". */
   RepoTags?: string[] | null;
   Size?: number;
-  /** With overlay2: the folders of the layers, from the highest. Colons separate the lower ones. */
+  /** With overlay2, the layers' folders, from the highest. `LowerDir` is a colon-separated list. */
   GraphDriver?: { Data?: { UpperDir?: string; LowerDir?: string } | null };
 }
 
@@ -45,13 +45,19 @@ export class NodeImages {
     }
   }
 
-  /** Returns the digests of the image's content, or undefined if the node cannot tell. The node may read all of it. */
+  /**
+   * Returns the digests of the image's content, or undefined if the node cannot compute them. The node may have to read
+   * the whole image.
+   */
   async digests(node: NodeSpot, image: string): Promise<string[] | undefined> {
     const answer = await this.#engine.stream('GET', node, `${imagePath(image)}/json?content=1`);
     return ((await json(answer)) as { ContentDigests?: string[] }).ContentDigests;
   }
 
-  /** Sends the archive of an image to the node. `variants`: see model/image/built.ts. */
+  /**
+   * Sends an image's archive to the node. For a multi-platform name, `variants` lists the names of the images for each
+   * platform (see model/image/built.ts).
+   */
   async load(node: NodeSpot, archive: Readable, variants?: string): Promise<void> {
     const upload = new PassThrough();
     const request = { query: { quiet: 1, variants }, upload, headers: { 'Content-Type': 'application/x-tar' } };
@@ -64,7 +70,10 @@ export class NodeImages {
   }
 }
 
-/** Whether the node's image is as good as the build that it would get. An engine keeps one that it could not unpack. */
+/**
+ * Whether the node's image is as good as the offered build. An image may exist and still be broken: an engine keeps an
+ * image that it could not unpack.
+ */
 export function isUsable(image: InspectedImage, { host }: NodeSpot, offered: Choice): boolean {
   const own = buildFor(buildsOf(image), host);
   return own !== undefined && !mayBeBroken(own) && (own.runs === 'natively' || offered.runs !== 'natively');

@@ -1,4 +1,4 @@
-/** The two sides of a copy, and what exists there. */
+/** Path helpers for `swarm cp`: inspects paths on this host and in containers. */
 import { lstatSync, statSync, type Stats } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { posix } from 'node:path';
@@ -7,14 +7,13 @@ import { EngineFailure } from '../../engine/client.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import type { NodeEngine } from './engine.js';
 
-/** A path in a container. */
 export interface Inside {
   engine: NodeEngine;
   place: Place;
   path: string;
 }
 
-/** An engine's information about a path. The mode is one of Go. */
+/** An engine's information about a path. `mode` is Go's os.FileMode. */
 export interface PathStat {
   mode: number;
   linkTarget: string;
@@ -41,7 +40,7 @@ export async function statInside({ engine, place, path }: Inside): Promise<PathS
   } catch (error) {
     if (!(error instanceof EngineFailure)) throw error;
     if (error.statusCode === 404) return undefined;
-    // The answer to HEAD has no body, so only GET fails with the reason.
+    // A response to HEAD has no body, so repeat the request with GET to get the error message.
     return readStat((await ask('GET')).destroy());
   }
 }

@@ -1,4 +1,4 @@
-/** Finds the container that the user means. */
+/** Resolves the name of a service, task or container to containers and their nodes. */
 import type { Place } from '../../engine/places.js';
 import { swarmError } from '../../lib/errors.js';
 import type { App } from '../app.js';
@@ -6,8 +6,8 @@ import { naturalOrder } from '../../lib/human.js';
 import type { NodeEngine } from './engine.js';
 
 /**
- * Finds a container by a service with a running task, a task, or a container. If there are several, tells the user
- * which one it is.
+ * Finds the container for a service with a running task, a task, or a container. If several match, picks the first and
+ * tells the user.
  */
 export async function findPlace(app: App, engine: NodeEngine, ref: string): Promise<Place> {
   const [place, ...others] = await findPlaces(engine, [ref]);
@@ -16,7 +16,10 @@ export async function findPlace(app: App, engine: NodeEngine, ref: string): Prom
   return place;
 }
 
-/** Returns the containers of services, tasks and containers, or of all running tasks if `refs` is empty. */
+/**
+ * Returns the containers that `refs` (services, tasks or containers) name, or those of all running tasks if `refs` is
+ * empty.
+ */
 export async function findPlaces(engine: NodeEngine, refs: readonly string[]): Promise<Place[]> {
   const found = await engine.ofSwarm<Place[]>('/containers/where', { filters: { ref: refs } });
   return found.sort((a, b) => naturalOrder(a.task, b.task));

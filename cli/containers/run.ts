@@ -1,4 +1,7 @@
-/** The command's side of a run: follows its task, and so keeps it alive (manager/services/runs). */
+/**
+ * The CLI's side of `swarm run`, which starts a one-off task. Long-polls the task's state. Each poll also renews the
+ * task's lease, without which the managers remove the task (see manager/services/runs).
+ */
 import { sleep, type Millis } from '../../lib/clock.js';
 import { hasCode, messageOf, SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -7,7 +10,7 @@ import { isAtLeast } from '../../model/task/state.js';
 import type { Task } from '../../proto/types.js';
 import type { App } from '../app.js';
 
-/** A usual start takes less, and needs no word. */
+/** A normal start takes less than this, and prints no progress. */
 const QUIET_MS: Millis = 2_000;
 const RETRY_MS: Millis = 500;
 
@@ -21,7 +24,7 @@ export class Run {
   #ending: Promise<void> | undefined;
   #interrupts = 0;
   readonly #closed = new AbortController();
-  /** What the user was last told. Undefined: it is too early to tell anything. */
+  /** The last progress message. Undefined while it is too early to print progress. */
   #told: string | undefined;
 
   constructor(app: App, task: Task) {
@@ -52,9 +55,9 @@ export class Run {
   }
   start(): void {
     this.#wantsStart = true;
-    void Promise.allSettled([this.#ask()]); // after a failure, the next call of #follow asks again
+    void Promise.allSettled([this.#ask()]); // after a failure, #follow retries
   }
-  /** Stops the task. The second time, nothing waits for its end any more. */
+  /** Stops the task. After a second interrupt, the command no longer waits for the task to exit. */
   interrupt(): void {
     void this.#end();
     if (++this.#interrupts > 1) this.#learn(gone(this.#task));
@@ -114,7 +117,7 @@ export class Run {
   }
 }
 
-/** Returns the last state of a task that nobody will report on again. */
+/** Returns a terminal state for a task that will get no more status updates. */
 const gone = (task: Task): Task => ({
   ...task,
   version: { index: Infinity },

@@ -1,4 +1,4 @@
-/** What identifies an image in an engine's answer to GET /images/{name}/json. */
+/** The fields of `GET /images/{name}/json` that identify an image. */
 export interface ImageContent {
   Id: string;
   Created?: string;
@@ -9,17 +9,15 @@ export interface ImageContent {
   Config?: Readonly<Record<string, unknown>> | null;
 }
 
-/**
- * Fields of an image's configuration. Engines add other fields, which do not belong to the image, and differ in the
- * empty fields that they leave out.
- */
+/** The fields that belong to the image itself. Engines add other fields, and differ in which empty fields they omit. */
 const SETTINGS = [
   ...['User', 'Env', 'Entrypoint', 'Cmd', 'WorkingDir', 'ExposedPorts', 'Volumes'],
   ...['Labels', 'StopSignal', 'Healthcheck', 'Shell', 'OnBuild'],
 ] as const;
 
 /**
- * Compares content too, because engines that keep images in containerd give an image another id than all other engines.
+ * Compares the content as well as the id, because engines with the containerd image store give an image a different id
+ * than other engines.
  */
 export const isSameImage = (a: ImageContent, b: ImageContent): boolean =>
   a.Id === b.Id || (hasLayers(a) && contentOf(a) === contentOf(b));

@@ -1,4 +1,4 @@
-/** Archives of files on this host. */
+/** Packs and unpacks tar archives of files on this host. */
 import { constants } from 'node:fs';
 import { PassThrough, type Readable } from 'node:stream';
 import type { Clock } from '../../lib/clock.js';
@@ -17,7 +17,7 @@ export function unpack(archive: Readable, folder: string, clock: Clock, more: re
 }
 
 /**
- * Returns an archive of a folder's content. The stream ends when tar reports that nothing is missing, and breaks
+ * Returns an archive of a folder's content. The stream ends only after tar has exited successfully, and fails
  * otherwise.
  */
 export function packed(folder: string): Readable {
@@ -45,8 +45,8 @@ export interface Entry {
 }
 
 /**
- * Returns the size in bytes of the archive that `packedAs` makes: a header, the content, and two blocks for the end.
- * Returns undefined if the plain header (POSIX.1-1988, ustar) has no room for the name or for a number.
+ * Returns the size in bytes of the archive that `packEntry` creates: a header, the content, and two end blocks. Returns
+ * undefined if the name or a number does not fit into a ustar header (POSIX.1-1988).
  */
 export function archiveSize(entry: Entry): number | undefined {
   const { name, size } = entry;
@@ -55,7 +55,7 @@ export function archiveSize(entry: Entry): number | undefined {
 }
 const BLOCK = 512;
 
-/** The largest numbers that we leave to a plain header. tar-stream changes larger ids without an error. */
+/** The largest numbers that we put into a ustar header. tar-stream silently changes larger ids. */
 const PLAIN_MAX = { size: 0o77777777777, uid: 0o777777, gid: 0o777777, mtime: 2 ** 31 - 1 };
 
 /** Returns the numbers that need a pax header (POSIX.1-2001), or undefined if there are none. */
@@ -68,9 +68,10 @@ function paxOf({ size, uid, gid, mtime }: Entry): Record<string, string> | undef
 
 function headerOf(entry: Entry): Entry & { pax: Record<string, string> | undefined } {
   const pax = paxOf(entry);
-  // tar-stream would write a negative or very late time with an extension of GNU.
+  // tar-stream would write a negative or very large time with a GNU extension.
   const mtime = pax?.['mtime'] === undefined ? entry.mtime : new Date(0);
-  // tar-stream replaces a mode of 0 with its default. It does not write the bits above the permissions.
+  // tar-stream replaces a mode of 0 with its default. Setting S_IFMT prevents that, and is harmless: bits above the
+  // permissions are not written.
   return { ...entry, mode: entry.mode | constants.S_IFMT, mtime, pax };
 }
 

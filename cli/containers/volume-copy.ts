@@ -1,4 +1,7 @@
-/** A copy of a volume, from its start to its end. cli/containers/volume.ts has the two sides. */
+/**
+ * Runs one `swarm volume cp`: between volumes on nodes, an archive file on this host, or stdin and stdout.
+ * cli/containers/volume.ts reads and writes the two sides.
+ */
 import { pipeline, Transform, type Readable, type Writable } from 'node:stream';
 import { checkNewVolumeName, checkVolumeName } from '../../engine/archives/volume-name.js';
 import { relabelCopy } from '../../model/access/volume-owners.js';
@@ -18,7 +21,7 @@ export interface Named {
   node: string;
   name: string;
 }
-/** One side of a copy. `path`: a file of this host, or "-". */
+/** One side of a copy. `path` is a file on this host, or "-" for stdin or stdout. */
 export type Side = Named | { path: string };
 
 export interface CopyOptions {
@@ -36,7 +39,7 @@ export class VolumeCopy {
   readonly #to: Side;
   readonly #options: CopyOptions;
   readonly #copied: Copied;
-  /** A failure before `send` has changed nothing, and its error does not need to say so. */
+  /** A failure before the step `send` has changed nothing, so its error need not describe the destination. */
   #step: 'look' | 'send' | 'finish' = 'look';
   #bytes = 0;
 
@@ -117,14 +120,14 @@ export class VolumeCopy {
     return { node, name };
   }
 
-  /** Returns the state of the destination after a failure or an interruption. */
+  /** Describes the state of the destination after a failure or an interruption. */
   leftAfter(error: unknown): string {
     const to = this.#to;
     if ('path' in to) return to.path === '-' ? 'The output is incomplete' : 'No file was written';
     const { cause } = error as Error;
     if (cause instanceof EngineFailure && cause.swarmCode === 'VOLUME_NOT_FILLED')
       return 'Copy that volume to its place with "swarm volume cp"';
-    // An older swarmd sends no code, and neither does an engine.
+    // An older swarmd sends no error code, and neither does an engine.
     const isKnown = cause instanceof EngineFailure && cause.swarmCode !== undefined && !(error instanceof SwarmError);
     return this.#step === 'finish' && !isKnown
       ? `${to.node} received the whole archive. Check whether the volume has the new data`
@@ -139,8 +142,8 @@ function ontoItself({ node, name }: NodeVolume): SwarmError {
 
 function warningsOf({ node }: NodeVolume, { folder, late }: Received): string[] {
   const warnings: string[] = [];
-  // Users get such an archive when they pack "/data" of a container. A database that finds no files in their place
-  // creates new ones.
+  // Users get such an archive when they pack a container's "/data". A database that does not find its files at the
+  // expected path creates new ones.
   if (folder !== '')
     warnings.push(
       `the archive holds its files in the folder ${folder}, and the volume now has that folder too. If the service expects the files without it, unpack the archive, pack them with "tar -C FOLDER -czf FILE ." and copy that with --replace`,

@@ -1,4 +1,4 @@
-/** The sides of a copy: a volume of a node, or an archive of one on this host. */
+/** Reads and writes the sides of a `swarm volume cp`: a volume on a node, or an archive file on this host. */
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
@@ -25,7 +25,6 @@ export interface NodeVolume {
   name: string;
 }
 
-/** Names of archive files. */
 export const ARCHIVE = /\.(tar|tar\.gz|tgz)$/i;
 
 const pathOf = (name: string): string => `/volumes/${encodeURIComponent(name)}`;
@@ -57,14 +56,13 @@ export async function readVolume(
 /** Adds the node's name to its error, because a copy may have two nodes. */
 async function saidBy(engine: NodeEngine, { name }: NodeSpot, error: unknown): Promise<Error> {
   if (error instanceof SwarmError) return error;
-  // A manager on the way reports that the node is away, or the connection broke.
+  // Either a forwarding manager reports that the node is unreachable, or the connection broke.
   const isLost = error instanceof EngineFailure ? AWAY.has(error.swarmCode) : hasErrno(error);
   if (isLost) return engine.lost(name, error);
   const said = messageOf(error);
   const advice = /no space left/i.test(said) ? ': free up space there, and run this command again' : '';
   return new Error(`node ${name}: ${said}${advice}`, { cause: error });
 }
-/** The codes with which managers report that a node is away. */
 const AWAY = new Set<string | undefined>(['ENGINE_UNREACHABLE', 'NODE_AWAY'] satisfies ErrorCode[]);
 const hasErrno = (error: unknown): boolean => (error as NodeJS.ErrnoException).code !== undefined;
 
@@ -97,9 +95,9 @@ export async function writeVolume(
     const answer = await engine.stream('PUT', node, `${pathOf(name)}/archive?${query.toString()}`, { upload, signal });
     return (await json(answer)) as Received;
   };
-  const ended = put().finally(() => upload.destroy()); // a node that refuses does not read the rest
+  const ended = put().finally(() => upload.destroy()); // a node that rejects the upload stops reading it
   const [sent, written] = await Promise.allSettled([bufferedPipe(archive, upload, clock).then(onSent), ended]);
-  // A side that fails also breaks the other one. These checks find the original error.
+  // A failure on one side also breaks the other side. These checks find the original error.
   if (archive.errored) throw archive.errored;
   if (written.status === 'rejected') throw await saidBy(engine, node, written.reason);
   if (sent.status === 'rejected') throw sent.reason;
@@ -107,14 +105,15 @@ export async function writeVolume(
 }
 
 /**
- * Writes to a temporary file first, so that an incomplete archive never looks complete. That file is always new: an
- * existing one could be a link, or readable by others, and a volume may contain files that only root may read.
+ * Writes to a temporary file first, so that an incomplete archive never looks complete. That file is always newly
+ * created: an existing file could be a symlink, or readable by others, and a volume may contain files that only root
+ * may read.
  */
 export async function writeFileOf(archive: Readable, path: string, signal: AbortSignal): Promise<void> {
   const part = join(dirname(path), `swarm-volume-${randomBytes(6).toString('hex')}.part`);
   const zipped = /\.t?gz$/i.test(path) ? [createGzip()] : [];
   try {
-    // Opened at once, or a failure could remove the file before it is created.
+    // Opened synchronously, or the cleanup after a failure could run before the file is created.
     const file = createWriteStream(part, { fd: openSync(part, 'wx', 0o600), flush: true });
     try {
       await pipeline([archive, ...zipped, file], { signal });

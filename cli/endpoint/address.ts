@@ -1,4 +1,4 @@
-/** The addresses of daemons, as users write them. */
+/** Parses the addresses of daemons, as users write them: unix://, ssh:// or tcp://. */
 import { swarmError } from '../../lib/errors.js';
 import { DEFAULT_HOST } from '../connect.js';
 import { parseSshAddress, type SshAddress } from '../remote/ssh-address.js';
@@ -9,7 +9,9 @@ export type Address = { kind: 'local'; text: string; path: string } | ({ kind: '
 /** Docker's port for TLS. */
 const TLS_PORT = 2376;
 
-/** Reads one address, or several with commas between them. `source` is for the error. Throws INVALID_FIELD. */
+/**
+ * Parses one address, or a comma-separated list. `source` names the flag or variable in errors. Throws INVALID_FIELD.
+ */
 export function parseAddresses(list: string, source: string): Address[] {
   // The path of a socket may have a comma too.
   const texts = list.trim().split(list.startsWith('unix://') ? /\s*,\s*(?=\w+:\/\/)/ : /\s*,\s*/);

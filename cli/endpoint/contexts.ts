@@ -1,6 +1,7 @@
 /**
- * Swarms by name, in the user's folder for configuration. Each context is one file that only the user can read, with
- * its credentials. Every command may read them, so the code that writes them is loaded only for that.
+ * Contexts: named connections to swarms, like Docker's contexts, in the user's configuration folder. Each context is
+ * one file with its credentials, which only the user can read. Every command may read contexts, so the code for writing
+ * is loaded lazily.
  */
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
@@ -12,11 +13,11 @@ export interface Context {
   description: string;
   /** The addresses of managers, in the order in which they are tried. */
   hosts: string[];
-  /** The line of `encodeCredentials`. */
+  /** The credentials as one line, in the format of `encodeCredentials`. */
   credentials?: string;
 }
 
-/** Stands for the daemon on this host, as in Docker. It has no file. */
+/** The built-in context for the daemon on this host, as in Docker. It has no file. */
 export const LOCAL_CONTEXT = 'default';
 
 const NAME = /^[a-zA-Z0-9][\w.+-]{0,62}$/;
@@ -24,7 +25,7 @@ const SUFFIX = '.json';
 const CURRENT = 'current-context';
 
 export class Contexts {
-  /** Undefined for a user without a home, such as that of a service. */
+  /** Undefined for a user without a home directory, such as a service account. */
   readonly #folder: string | undefined;
 
   constructor({ XDG_CONFIG_HOME: config = '', HOME: home }: Env) {

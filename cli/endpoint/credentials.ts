@@ -1,9 +1,9 @@
-/** Credentials in the forms in which users have them. */
+/** Reads a user's TLS credentials: from one encoded line, a file with that line, or a folder of PEM files. */
 import { join, resolve } from 'node:path';
 import { hasCode, swarmError } from '../../lib/errors.js';
 import { decodeCredentials, isCredentialsLine, type Credentials } from '../../model/access/credentials.js';
 
-/** See `Io`. */
+/** The file access that this module needs. The CLI's `Io` provides it. */
 export interface Files {
   cwd: string;
   readFile(path: string): string;
@@ -11,8 +11,8 @@ export interface Files {
 }
 
 /**
- * `given`: the line of `swarm access add`, the path of a file with it, or that of a folder with ca.pem, cert.pem and
- * key.pem. Throws CREDENTIALS_INVALID or FILE_UNREADABLE.
+ * `value` is the line that `swarm access add` prints, the path of a file with that line, or the path of a folder with
+ * ca.pem, cert.pem and key.pem. `source` names its origin in errors. Throws CREDENTIALS_INVALID or FILE_UNREADABLE.
  */
 export function readCredentials(given: string, source: string, files: Files): Credentials {
   if (isCredentialsLine(given)) return decodeCredentials(given, source);
@@ -30,7 +30,7 @@ function isFolder(path: string, source: string, files: Files): boolean {
     return files.isFolder(path);
   } catch (error) {
     if (!hasCode(error, 'FILE_UNREADABLE')) throw error;
-    // The error does not show the value, which may be a secret without its beginning.
+    // The error must not show the value, which may be a secret whose prefix is missing.
     throw swarmError('CREDENTIALS_INVALID', {
       source,
       why: 'the value is not a credentials line, and no file or folder has that name',

@@ -1,6 +1,6 @@
 /**
- * The daemon that a command talks to: on this host, through ssh, or over TLS. With several addresses, it is one of the
- * managers, and another one when that fails. This only changes where new connections go, and repeats no request.
+ * The daemon that a command talks to: on this host, through ssh, or over TLS. With several addresses, the endpoint
+ * picks one manager, and fails over to another. Failover only affects new connections: no request is retried here.
  */
 import type { Duplex } from 'node:stream';
 import { must } from '../../lib/assert.js';
@@ -18,11 +18,11 @@ export interface Surroundings {
   env: Env;
   err: (text: string) => void;
   patience?: Partial<Patience>;
-  /** No user would answer a question of ssh. */
+  /** True if no user is there to answer a prompt of ssh. */
   isUnattended?: boolean;
 }
 
-/** Answers of a daemon whose manager has gone. It may have begun the request before. */
+/** Errors of a daemon that no longer has a manager. The manager may have begun the request before it went away. */
 const NO_MANAGER: readonly ErrorCode[] = [
   'NOT_A_MANAGER',
   'NO_MANAGER',
@@ -31,7 +31,7 @@ const NO_MANAGER: readonly ErrorCode[] = [
   'NODE_REMOVED',
   'SWARM_LOCKED',
 ];
-/** Answers of a manager that may be cut off from the others, or stops. */
+/** Errors of a manager that may be partitioned from the other managers, or is stopping. */
 const CUT_OFF: readonly ErrorCode[] = ['QUORUM_LOST', 'RAFT_NO_QUORUM', 'RAFT_OUTCOME_UNKNOWN', 'RAFT_STOPPED'];
 
 export class Endpoint {
@@ -53,11 +53,11 @@ export class Endpoint {
   get addr(): string {
     return this.#chooser?.last?.route.addr ?? this.#texts.join();
   }
-  /** The host of the daemon that has answered last, unless it is reached over TLS. */
+  /** The host of the daemon that responded last. Undefined if that daemon is reached over TLS. */
   get machineInUse(): Machine | undefined {
     return this.#chooser?.last?.route.machine;
   }
-  /** Whether it is a daemon on this host. */
+  /** Whether the endpoint is the daemon on this host. */
   get isLocal(): boolean {
     return !this.hasOthers && this.#target.addresses[0]?.kind === 'local';
   }
@@ -65,7 +65,7 @@ export class Endpoint {
   get hasOthers(): boolean {
     return this.#target.addresses.length > 1;
   }
-  /** Whether a connection is being made. Meanwhile, ssh may be asking the user. */
+  /** Whether a connection is being opened. During that time, ssh may be prompting the user. */
   get isOpening(): boolean {
     return this.#opening > 0;
   }
@@ -86,7 +86,7 @@ export class Endpoint {
     }
   }
 
-  /** Returns what a client of gRPC needs. Each client takes its own. */
+  /** Creates the dialer for a gRPC client. Each client needs its own. */
   dialer(): Dialer {
     let dialed: Choice | undefined;
     return {
@@ -98,7 +98,7 @@ export class Endpoint {
         dialed = choice;
         return connection;
       },
-      // A local socket closes when the daemon ends, so a silent daemon is busy.
+      // A local socket needs no idle timeout: it closes when the daemon exits, so a silent daemon is only busy.
       ...(!this.isLocal && { silenceMs: this.#silenceMs }),
       judge: (code): Verdict => {
         if (!this.hasOthers) return 'stay';
@@ -108,15 +108,15 @@ export class Endpoint {
     };
   }
 
-  /** Returns the error for a connection on which no daemon has answered. */
+  /** Returns the error for a connection on which no daemon has responded. */
   explain(cause: unknown): SwarmError {
     const route = this.#chooser?.last?.route;
     return route?.explain(cause) ?? swarmError('UNREACHABLE', { addr: this.addr, detail: messageOf(cause) }, { cause });
   }
 
   /**
-   * Returns the daemon's host, for a command that acts on it. That must be the very host that the user means. Throws
-   * HOST_NOT_ONE or HOST_NEEDS_SSH.
+   * Returns the daemon's host, for a command that acts on that host. There must be exactly one address, so that it is
+   * the host that the user means. Throws HOST_NOT_ONE or HOST_NEEDS_SSH.
    */
   async machine(command: string): Promise<Machine> {
     const { source, addresses } = this.#target;
@@ -158,7 +158,7 @@ export class Endpoint {
     return chooser;
   }
 
-  /** A command on a node loads nothing for other hosts. */
+  /** Imports are lazy, so that a command for the local daemon does not load the code for remote hosts. */
   async #load(): Promise<Chooser> {
     const routes = await Promise.all(this.#target.addresses.map((address) => this.#routeTo(address)));
     if (!this.hasOthers) return theOnly(must(routes[0], 'an address'));

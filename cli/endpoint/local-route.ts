@@ -4,7 +4,7 @@ import { dockerSocketOf } from '../../engine/address.js';
 import { notRunning } from '../connect.js';
 import type { Route } from './route.js';
 
-/** The sockets of a daemon on this host. `path`: that of its control socket. */
+/** Creates the route to the sockets of the daemon on this host. `path` is the daemon's control socket. */
 export const localRoute = (addr: string, path: string): Route => ({
   addr,
   machine: { socket: addr },

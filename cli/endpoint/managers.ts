@@ -1,4 +1,7 @@
-/** Chooses among the addresses of a swarm's managers. It asks one after the other, since ssh may ask for passwords. */
+/**
+ * Selects one of several manager addresses, and fails over to another. The addresses are probed one at a time, since
+ * ssh may prompt for passwords.
+ */
 import type { Millis } from '../../lib/clock.js';
 import { hasCode, SwarmError } from '../../lib/errors.js';
 import type { LocalNodeClient } from '../../proto/gen/swarm/v1/LocalNode.js';
@@ -11,13 +14,13 @@ interface Probed extends Choice {
 
 export class Managers implements Chooser {
   last: Choice | undefined;
-  /** In the order in which they are asked. */
+  /** In the order in which they are probed. */
   #routes: readonly Route[];
   readonly #silenceMs: Millis;
   readonly #tell: (text: string) => void;
   readonly #warnedOf = new Set<Route>();
   #choosing: Promise<Choice> | undefined;
-  /** The choice that new connections take, until one of its connections fails. */
+  /** The route that new connections use, until one of its connections fails. */
   #standing: Choice | undefined;
   #isClosed = false;
 
@@ -46,7 +49,7 @@ export class Managers implements Chooser {
     for (const route of this.#routes) route.close();
   }
 
-  /** Takes the first manager that has a majority. Without one, takes any manager, or else any daemon. */
+  /** Selects the first manager that has a quorum. Falls back to any manager, and then to any daemon. */
   async #choose(): Promise<Choice> {
     const answered: Probed[] = [];
     const reasons = new Map<Route, string>();
@@ -58,7 +61,7 @@ export class Managers implements Chooser {
         if (probed.hasMajority) break;
         reasons.set(route, `${route.addr} has ${probed.lacksManager ? 'no manager' : 'no majority'}.`);
       } catch (error) {
-        // A manager denies a certificate only with a current copy of the state, so the others would say the same.
+        // A manager rejects a certificate only if its state is up to date, so the other managers would reject it too.
         if (hasCode(route.explain(error), 'ACCESS_ENDED')) throw route.explain(error);
         const isSilent = silenceOf(error)?.late === true;
         reasons.set(route, isSilent ? `swarmd at ${route.addr} does not answer.` : route.explain(error).message);
@@ -72,7 +75,7 @@ export class Managers implements Chooser {
   }
 
   async #probe(route: Route): Promise<Probed> {
-    // The time limit begins afterwards, because ssh may ask for a password.
+    // The timeout starts only after the connection is open, because ssh may prompt for a password.
     const connection = await route.open('control');
     const dialer = { addr: () => route.addr, dial: () => Promise.resolve(connection) };
     const client = localClient<LocalNodeClient>('LocalNode', dialer);
@@ -84,7 +87,10 @@ export class Managers implements Chooser {
     }
   }
 
-  /** Tells once for each route why it was passed over. A changed host key, for example, must not go unnoticed. */
+  /**
+   * Warns once for each route that was skipped, with the reason. A changed host key, for example, must not go
+   * unnoticed.
+   */
   #announce(chosen: Route, reasons: ReadonlyMap<Route, string>): void {
     const passed = this.#routes.slice(0, this.#routes.indexOf(chosen)).filter((route) => !this.#warnedOf.has(route));
     for (const route of passed) {

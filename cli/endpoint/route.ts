@@ -2,7 +2,7 @@ import type { Duplex } from 'node:stream';
 import type { SwarmError } from '../../lib/errors.js';
 import type { SshHost } from '../remote/ssh.js';
 
-/** What a daemon serves: gRPC with `Control` and `LocalNode`, and the Docker API. */
+/** The two APIs that a daemon serves: gRPC (`Control` and `LocalNode`), and the Docker API. */
 export type Api = 'control' | 'docker';
 
 /** A host on which the command can run programs. */
@@ -13,21 +13,21 @@ export interface Machine {
   ssh?: SshHost;
 }
 
-/** The way to the daemon at one address. */
+/** A way to connect to the daemon at one address: a local socket, ssh or TLS. */
 export interface Route {
   readonly addr: string;
-  /** Not set if the route leads only to the daemon. */
+  /** Not set if the route reaches only the daemon and not its host, as with TLS. */
   readonly machine?: Machine;
   open(api: Api): Promise<Duplex>;
-  /** Returns UNREACHABLE with advice, for an error of `open` or a connection on which no daemon has answered. */
+  /** Returns UNREACHABLE with advice, for an error of `open` or a connection on which no daemon has responded. */
   explain(cause: unknown): SwarmError;
-  /** Ends what the route has started by itself. Callers close their connections. */
+  /** Releases the route's own resources. Callers close the connections that they opened. */
   close(): void;
 }
 
 export interface Choice {
   route: Route;
-  /** No address has a manager. The daemon at this one tells why it has none. */
+  /** True if no address has a manager. The daemon at the selected address then reports why it has none. */
   lacksManager?: boolean;
 }
 
@@ -36,9 +36,12 @@ export interface Chooser {
   readonly last: Choice | undefined;
   /** Throws UNREACHABLE. */
   choice(): Promise<Choice>;
-  /** Tells it that a connection of this choice has failed. */
+  /** Reports that a connection on this route has failed, so that the route is tried last. */
   moveOn(from: Choice): void;
-  /** Tells it that the daemon has closed a connection in order. It may be well, or about to stop. */
+  /**
+   * Reports that the daemon has closed a connection cleanly. The daemon may be healthy or about to stop, so the routes
+   * are probed again.
+   */
   doubt(choice: Choice): void;
   close(): void;
 }

@@ -4,7 +4,7 @@ import { DEFAULT_HOST, isDenied, isUnserved, socketPath } from '../connect.js';
 import type { SshHost } from '../remote/ssh.js';
 import type { Route } from './route.js';
 
-/** The sockets of a daemon on a host that ssh reaches. */
+/** The route to the sockets of a daemon on another host, through ssh. */
 export function sshRoute(ssh: SshHost): Route {
   const { text: addr, socket: path = socketPath(DEFAULT_HOST) } = ssh.address;
   const inWords = (cause: unknown): string => {

@@ -1,4 +1,4 @@
-/** Decides which swarm a command is for. */
+/** Decides which swarm a command connects to, from flags, environment variables and contexts. */
 import { swarmError } from '../../lib/errors.js';
 import type { Credentials } from '../../model/access/credentials.js';
 import type { Env } from '../author.js';
@@ -7,28 +7,29 @@ import { parseAddresses, type Address } from './address.js';
 import { Contexts, LOCAL_CONTEXT } from './contexts.js';
 import { contextCredentials, readCredentials, type Files } from './credentials.js';
 
-/** The options of the program. */
+/** The CLI's global options. */
 export interface TargetFlags {
   host?: string | undefined;
   context?: string | undefined;
 }
 
 export interface Target {
-  /** At least one. */
+  /** At least one address. */
   addresses: readonly Address[];
   /** Where the addresses come from, for messages. */
   source: string;
-  /** Not set if the addresses come from elsewhere. */
+  /** The context's name. Not set if the addresses do not come from a context. */
   context?: string;
-  /** For addresses with TLS. Throws CREDENTIALS_MISSING or CREDENTIALS_INVALID. */
+  /** Returns the credentials for TLS addresses. Throws CREDENTIALS_MISSING or CREDENTIALS_INVALID. */
   credentials(): Credentials;
 }
 
 const CREDENTIALS = '$SWARM_CREDENTIALS';
 
 /**
- * Takes the first of these that is given: --host or --context, $SWARM_HOST, $SWARM_CONTEXT, the managers in
- * $SWARM_CREDENTIALS, the context of `swarm context use`, and the daemon on this host. An empty variable is not given.
+ * Uses the first of these that is set: --host or --context, $SWARM_HOST, $SWARM_CONTEXT, the managers in
+ * $SWARM_CREDENTIALS, the context of `swarm context use`, and the daemon on this host. An empty variable counts as
+ * unset.
  */
 export function targetOf({ host, context }: TargetFlags, io: Files & { env: Env }): Target {
   const variable = (name: string): string | undefined => io.env[name]?.trim() || undefined;
@@ -61,7 +62,7 @@ export function targetOf({ host, context }: TargetFlags, io: Files & { env: Env 
   const found = credentials();
   if (found.hosts.length === 0)
     throw swarmError('CREDENTIALS_NO_HOST', { source: CREDENTIALS, how: 'set $SWARM_HOST' });
-  // A pipe can be read only once.
+  // The credentials are cached, since the variable may name a pipe, which can be read only once.
   return { ...at(found.hosts.join(), CREDENTIALS), credentials: () => found };
 }
 

@@ -1,4 +1,7 @@
-/** The port of `swarmd --api`. It serves the Docker API, and one request turns a connection into one for gRPC. */
+/**
+ * The route to a manager's TLS port (`swarmd --api`). The port serves the Docker API, and one request upgrades a
+ * connection to gRPC.
+ */
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { isIP } from 'node:net';
@@ -14,9 +17,9 @@ import type { Api, Route } from './route.js';
 
 const NODES_PORT = 2377;
 const systemClock = new SystemClock();
-/** How OpenSSL and Node.js report that the other side has ended the connection in or right after the handshake. */
+/** How OpenSSL and Node.js report that the peer has closed the connection during or right after the handshake. */
 const HUNG_UP = /^(ECONNRESET|EPIPE|ERR_SSL_.*ALERT.*)$/;
-/** The codes of OpenSSL for a certificate from another root. */
+/** OpenSSL's codes for a certificate from another root CA. */
 const UNTRUSTED = /^(UNABLE_TO_(VERIFY|GET_ISSUER)|(DEPTH_ZERO_)?SELF_SIGNED|CERT_SIGNATURE_FAILURE)/;
 
 export class TlsRoute implements Route {
@@ -36,7 +39,8 @@ export class TlsRoute implements Route {
   async open(api: Api): Promise<Duplex> {
     const { host, port } = this.#address;
     const { ca, cert, key } = this.#credentials;
-    // Managers before 0.7.0 only hang up, which a client of the Docker API could not tell from a crash.
+    // Expiry is checked here, since managers before 0.7.0 just close the connection, which a Docker API client could
+    // not tell from a crash.
     const end = Date.parse(new X509Certificate(cert).validTo);
     if (end < systemClock.now())
       throw new Error(`the certificate expired at ${rfc3339(end)}. "swarm access add" makes a new one`);

@@ -4,8 +4,8 @@ import { rollout, type Draft } from './draft.js';
 import { isJob } from '../../model/service/mode.js';
 
 /**
- * Lets failed automatic updates roll back, because nobody watches them, unless this command chooses another action.
- * `before`: the service before this command.
+ * When a command turns automatic updates on, changes the failure action from "pause" to "rollback", because nobody
+ * watches these updates. An explicit --update-failure-action wins. `previous` is the specification before this command.
  */
 export function settleFailureAction(draft: Draft, command: Command, before?: ServiceSpec): void {
   const { auto_update: schedule } = draft.spec;

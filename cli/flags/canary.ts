@@ -3,7 +3,10 @@ import type { Canary } from '../../proto/types.js';
 import { parseCsv } from './csv.js';
 import { parseCount, parseDuration } from './units.js';
 
-/** Parses settings such as "tasks=1,promote=5m". The managers check what is possible. */
+/**
+ * Parses --canary, such as "tasks=1,promote=5m". Canaries are tasks of a new version that run beside the old tasks
+ * until they are promoted. The managers validate the combination of settings.
+ */
 export function parseCanary(flag: string, text: string): Canary {
   const canary: Canary = { tasks: 1, promote_after: 0 };
   const expected = (what: string): Error => swarmError('INVALID_FIELD', { field: flag, value: text, expected: what });

@@ -7,14 +7,14 @@ import { capabilityName, capabilitySuggestion, isCapability } from '../../model/
 import { container, type Draft } from './draft.js';
 
 const ALL = 'ALL';
-/** On update: removes what was added (or dropped) before. */
+/** On update: clears the list of added (or dropped) capabilities. */
 const RESET = 'RESET';
 
 /**
- * Adding a capability removes it from the dropped ones. If it was not dropped, it is added instead. Dropping works the
- * same way. If one command does both, adding wins. The lists are sorted, so that equal settings give equal
- * specifications. Throws INVALID_FIELD for an unknown name, unless the service already has it, so that it can be
- * removed.
+ * Adding a capability that was dropped only removes it from the dropped list. Otherwise it joins the added list.
+ * Dropping works the same way, and adding wins if one command does both. The lists are sorted, so that equal settings
+ * give equal specifications.
+ * Throws INVALID_FIELD for an unknown name, except for a name that the service already has, which must stay removable.
  */
 export function settleCapabilities(draft: Draft): void {
   if (!draft.capabilities) return;

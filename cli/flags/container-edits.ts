@@ -1,4 +1,7 @@
-/** Flags for the lists of a container, such as its environment variables and mounts. */
+/**
+ * Flags that edit the lists of a container, such as its environment variables and mounts. Each entry defines `--NAME`
+ * for `service create`, and `--NAME-add` and `--NAME-rm` for `service update`.
+ */
 import { swarmError } from '../../lib/errors.js';
 import type { DnsConfig } from '../../proto/types.js';
 import { makeConfigReference, makeSecretReference } from '../../proto/blank.js';
@@ -11,7 +14,7 @@ import { addEnv, parsePairs, splitPair } from './pairs.js';
 import { parseFileReference, type FileReference } from './reference.js';
 import { parseUlimit } from './ulimit.js';
 
-/** Throws Docker's error if one command puts two files in the same place. */
+/** Throws Docker's error if one command puts two files at the same target path. */
 function parseReferences(kind: 'secret' | 'config', flag: string, values: readonly string[]): FileReference[] {
   const found = values.map((value) => parseFileReference(flag, value));
   const targets = new Set<string>();

@@ -1,4 +1,7 @@
-/** Flags as rows of a table: their syntax, their description, and their effect on a target. */
+/**
+ * Declares flags as rows of a table. Each has a syntax, a description, and a function that applies its value to a
+ * target, such as a specification.
+ */
 import { Option, type Command } from 'commander';
 
 export interface Flag<Target> {
@@ -20,7 +23,7 @@ export function list<Target>(written: string, says: string, apply: Apply<Target,
   return { option, kind: 'list', apply: (target, value) => apply(target, value as string[], `--${option.name()}`) };
 }
 
-/** A switch, which also takes `=false`, as in Docker. */
+/** A boolean flag, which also accepts `=false`, as in Docker. */
 export function bool<Target>(written: string, says: string, apply: Apply<Target, boolean>): Flag<Target> {
   const option = new Option(written, says);
   return { option, kind: 'bool', apply: (target, value) => apply(target, value as boolean, `--${option.name()}`) };
@@ -47,7 +50,7 @@ const WORDS: readonly [word: string, value: boolean][] = [
   ...['0', 'f', 'F', 'FALSE', 'false', 'False'].map((word): [string, boolean] => [word, false]),
 ];
 
-/** Lets all switches of a command also take `=true`, `=false` and the like, in the long and the short form. */
+/** Lets every boolean flag of a command also accept `=true`, `=false` and the like, in its long and its short form. */
 export function addWords(command: Command): void {
   for (const option of command.options.filter(isSwitch)) {
     for (const [word, value] of WORDS) {
@@ -67,9 +70,7 @@ export function addWords(command: Command): void {
 
 const isSwitch = ({ required, optional, hidden }: Option): boolean => !required && !optional && !hidden;
 
-/**
- * `refusal`: commander's message. If a switch has a value other than true or false, returns Docker's message instead.
- */
+/** Replaces commander's error `message` with Docker's if a boolean flag was given a value other than true or false. */
 export function withWords(refusal: string, command: Command | undefined): string {
   const [, flag = '', word = ''] = /unknown option '(--?[\w-]+)=(.*?)'/s.exec(refusal) ?? [];
   const option = command?.options.find((one) => isSwitch(one) && [one.short, one.long].includes(flag));
@@ -93,8 +94,8 @@ export function isAnyGiven<Target>(command: Command, flags: readonly Flag<Target
 }
 
 /**
- * Hides defaults in the help of commands that change only the named settings. A default would look like the value that
- * other settings return to.
+ * For commands that change only the settings that are named: a default in the help would suggest that the other
+ * settings are reset to it.
  */
 export function withoutDefaults(command: Command): void {
   const says = (option: Option): string => option.description.replace(/ \(default (?!0 = |equal)[^()]*\)$/, '');

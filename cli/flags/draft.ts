@@ -1,6 +1,6 @@
 /**
- * The specification that the flags of `service create` and `service update` change, and functions that return its
- * parts.
+ * The draft is the service specification that the flags of `service create` and `service update` modify. The `ensure…`
+ * functions return a part of the draft, and first create that part if it is missing.
  */
 import type { ContainerSpec, DnsConfig, HealthConfig, Placement, Resources, Route } from '../../proto/types.js';
 import type { Driver, NetworkAttachmentConfig, PortConfig } from '../../proto/types.js';
@@ -8,7 +8,7 @@ import type { ResourceRequirements, RestartPolicy, ServiceSpec, UpdateConfig } f
 import * as make from '../../proto/blank.js';
 import { DEFAULT_RESTART_DELAY_NANOS, defaultRollout } from '../../model/service/defaults.js';
 
-/** What flags may read of the caller's environment. */
+/** The parts of the user's environment that flags may read. */
 export interface Surroundings {
   env: Readonly<Record<string, string | undefined>>;
   cwd: string;
@@ -17,8 +17,8 @@ export interface Surroundings {
 }
 
 /**
- * The changes of --network and similar flags, with the names that the user gave. commands/service/resolve-networks.ts
- * looks up the ids.
+ * The changes from --network, --network-add and --network-rm, with the names that the user gave.
+ * commands/service/resolve-networks.ts resolves them to ids.
  */
 export interface NetworkChange {
   add: NetworkAttachmentConfig[];
@@ -27,13 +27,13 @@ export interface NetworkChange {
 }
 
 export interface Draft extends Surroundings {
-  /** The routes that are served in place of those in `spec`, until its release runs. */
+  /** The routes that are still served instead of the routes in `spec`, until the release with `spec` is running. */
   formerRoutes?: readonly Route[];
   spec: ServiceSpec;
   /** The values of --cap-add and --cap-drop, which capabilities.ts applies together. */
   capabilities?: { add: readonly string[]; drop: readonly string[] };
   networks?: NetworkChange;
-  /** The published ports of the service, with the numbers that the managers chose. */
+  /** The service's published ports, including the port numbers that the managers assigned. */
   published: readonly PortConfig[];
   /** Warnings for the user, to print once all flags are applied. */
   warnings: string[];
@@ -65,12 +65,12 @@ export function restart(draft: Draft): RestartPolicy {
   return (draft.spec.task_template.restart_policy ??= make.makeRestartPolicy({ delay: DEFAULT_RESTART_DELAY_NANOS }));
 }
 
-/** Settings that no flag names get Docker's defaults. Zero would mean all tasks at once. */
+/** A new configuration starts with Docker's defaults, because a parallelism of zero would mean all tasks at once. */
 export function rollout(draft: Draft, which: 'update' | 'rollback'): UpdateConfig {
   return (draft.spec[`${which}_config`] ??= defaultRollout());
 }
 
-/** Any setting of a health check that was turned off turns it on again. */
+/** Also re-enables a health check that was disabled, since the caller is about to configure the check. */
 export function health(draft: Draft): HealthConfig {
   const config = (container(draft).healthcheck ??= make.makeHealthConfig());
   if (config.test[0] === 'NONE') config.test = [];

@@ -1,4 +1,7 @@
-/** Flags for lists: `--env` of `service create` is `--env-add` and `--env-rm` of `service update`. */
+/**
+ * Flags that edit a list in a service's specification. One definition yields `--env` for `service create`, and
+ * `--env-add` and `--env-rm` for `service update`.
+ */
 import { list, type Flag } from './define.js';
 import type { Draft } from './draft.js';
 
@@ -6,22 +9,23 @@ export interface Edit {
   /** The name without dashes, such as "env" for `--env`. */
   name: string;
   short?: string;
+  /** The placeholder for the flag's value in the help. */
   takes: string;
-  /** Docker's descriptions: of the flag of `service create`, and of its -add and -rm. */
+  /** Docker's descriptions of the `service create` flag, the -add flag and the -rm flag. */
   says: string;
   addSays: string;
   rmSays: string;
-  /** The type of value that -rm takes. */
+  /** The placeholder for the value of the -rm flag. */
   rmTakes: string;
   add: (draft: Draft, values: string[], flag: string) => void;
   /**
-   * Returns the values that found nothing to remove. That is only a warning, because scripts may remove what is already
-   * gone. If nothing is found, the specification must stay as it is, or tasks would restart.
+   * Returns the values that matched nothing. These cause only a warning, because scripts may remove what is already
+   * gone. If nothing matches, the specification must stay unchanged, or tasks would restart.
    */
   remove: (draft: Draft, values: string[], flag: string) => readonly Missed[];
 }
 
-/** A value that found nothing to remove, with a hint if there is a useful one. */
+/** A value of an -rm flag that matched nothing, optionally with a hint for the user. */
 export type Missed = string | { value: string; hint: string };
 
 export function createFlags(edits: readonly Edit[]): Flag<Draft>[] {
@@ -47,7 +51,7 @@ export function missedWarning(flag: string, missed: Missed): string {
   return `${flag} ${value} found nothing to remove${hint && `: ${hint}`}`;
 }
 
-/** Removes the items that the values name from the list. Returns the values that name none. */
+/** Removes, in place, the items that match any of `values`. Returns the values that matched no item. */
 export function takeOut<T>(
   items: T[],
   values: readonly string[],
@@ -58,7 +62,7 @@ export function takeOut<T>(
   return missed;
 }
 
-/** Like `takeOut`, for entries with keys. */
+/** Deletes `keys` from `pairs`. Returns the keys that did not exist. */
 export function takeOutKeys(pairs: Record<string, string>, keys: readonly string[]): string[] {
   const missed = keys.filter((key) => !Object.hasOwn(pairs, key));
   for (const key of keys) delete pairs[key];
@@ -69,7 +73,7 @@ export const isSame = (value: string, item: string): boolean => value === item;
 export const without = <T>(items: readonly T[], drop: (item: T) => boolean): T[] => items.filter((item) => !drop(item));
 export const union = (items: readonly string[], more: readonly string[]): string[] => [...new Set([...items, ...more])];
 
-/** Returns the items together with `added`, which replaces items with the same key. */
+/** Returns `items` with `added` appended. An added item replaces an existing item with the same key. */
 export function replaceBy<T>(items: readonly T[], added: readonly T[], keyOf: (item: T) => string): T[] {
   const keys = new Set(added.map(keyOf));
   return [...without(items, (item) => keys.has(keyOf(item))), ...added];

@@ -10,8 +10,8 @@ export const EXTERNAL_CA = [
 ] as const;
 
 /**
- * Parses Docker's syntax: protocol=cfssl,url=URL[,cacert=FILE][,NAME=VALUE…]. `root`: the root that the server signs
- * with, unless `cacert` names a file.
+ * Parses Docker's syntax: protocol=cfssl,url=URL[,cacert=FILE][,NAME=VALUE…]. `root` is the root certificate that the
+ * server signs with, unless `cacert` names a file.
  */
 export function parseExternalCa(
   line: string,

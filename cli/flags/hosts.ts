@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import { swarmError } from '../../lib/errors.js';
 import { readHostEntry } from '../../model/service/host-entry.js';
 
-const GATEWAY = 'host-gateway'; // the engine replaces it with an address of the host
+const GATEWAY = 'host-gateway'; // the engine replaces this with a host address
 
 /**
  * Converts Docker's "host:ip" into a line of hosts(5): "ip host". Also takes "host=ip", and an IPv6 address in

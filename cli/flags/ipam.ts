@@ -16,8 +16,8 @@ interface Lists {
  * Returns the configurations in the order of the subnets. The managers decide whether each is suitable for a network.
  */
 export function ipamConfigs({ subnets, ranges, gateways }: Lists): IpamConfig[] {
-  // If there are subnets, the checks below report a range or gateway that fits none of them, or is the second one of
-  // its subnet.
+  // With subnets, the checks below give more specific errors: a range or gateway that is in no subnet, or a second one
+  // for the same subnet.
   if (subnets.length === 0 && ranges.length + gateways.length > 0) {
     throw refused('every ip-range or gateway must have a corresponding subnet');
   }
@@ -51,7 +51,7 @@ export function ipamConfigs({ subnets, ranges, gateways }: Lists): IpamConfig[] 
   return known;
 }
 
-/** Returns an address with the length of its network, such as "10.0.0.0/24", unchanged. Throws INVALID_FIELD. */
+/** Validates a subnet in CIDR notation, such as "10.0.0.0/24", and returns it unchanged. Throws INVALID_FIELD. */
 export function parseSubnet(flag: string, text: string): string {
   const [, address = '', length = ''] = /^([^/]*)\/(\d{1,3})$/.exec(text) ?? [];
   const family = isIP(address);

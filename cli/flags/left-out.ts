@@ -1,6 +1,6 @@
 /**
- * Docker's flags that we do not have. The help does not show them. They are refused with the reason, for the authors of
- * scripts.
+ * Docker's flags that swarm-ts does not support. They are hidden from the help, and rejected with a reason, so that
+ * authors of scripts learn why.
  */
 import { Option, type Command } from 'commander';
 import { swarmError } from '../../lib/errors.js';

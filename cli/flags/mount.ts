@@ -10,13 +10,13 @@ const FLAGS_ALONE = new Set(['readonly', 'ro', 'volume-nocopy', 'bind-nonrecursi
 const PROPAGATIONS = ['private', 'rprivate', 'shared', 'rshared', 'slave', 'rslave'] as const;
 const CONSISTENCIES = ['default', 'consistent', 'cached', 'delegated'] as const;
 
-/** One key of a mount. `cwd`: the folder for relative sources. */
+/** One key=value field of --mount, as a setter receives it. `cwd` is the base for relative sources. */
 interface Setting {
   mount: Mount;
-  /** The flag with the key, for errors. */
+  /** The flag followed by the key, for error messages. */
   flag: string;
   value: string;
-  /** Returns true for a key without a value, and otherwise its value. */
+  /** Parses the value as a boolean. A key without a value means true. */
   yes: () => boolean;
   cwd: string;
   invalid: (expected: string) => Error;
@@ -90,7 +90,7 @@ export function parseMount(flag: string, text: string, cwd: string): Mount {
   return mount;
 }
 
-/** Checks that the options fit together. The messages are those of Docker's command where it has one. */
+/** Checks that the options are consistent. The messages are Docker's where Docker has one. */
 function check(mount: Mount, invalid: (expected: string) => Error): void {
   if (mount.target === '') throw invalid('a target, the path in the container');
   if (mount.type === 'bind' && mount.source === '') throw invalid('a source, the path on the node');

@@ -1,4 +1,4 @@
-/** Parsers for values of list flags. */
+/** Parsers for the values of --dns, --dns-search, --generic-resource and --depends-on. */
 import { isIP } from 'node:net';
 import { swarmError } from '../../lib/errors.js';
 import type { GenericResource, ServiceDependency } from '../../proto/types.js';
@@ -11,7 +11,7 @@ export function parseNameserver(flag: string, text: string): string {
   throw swarmError('INVALID_FIELD', { field: flag, value: text, expected: 'an IP address' });
 }
 
-const SEARCH_MAX = 254; // characters of a domain name (RFC 1035, section 3.1)
+const SEARCH_MAX = 254; // maximum length of a domain name (RFC 1035, 3.1)
 
 /** Parses a domain name, or "." for no search domains at all. */
 export function parseSearchDomain(flag: string, text: string): string {
@@ -23,7 +23,7 @@ export function parseSearchDomain(flag: string, text: string): string {
 }
 
 /**
- * Parses "kind=2". As in Docker, only a count can be requested: which named resources a task gets is decided together
+ * Parses "kind=2". As in Docker, only a count can be requested: the scheduler picks a task's named resources together
  * with its node.
  */
 export function parseGenericResource(flag: string, text: string): GenericResource {

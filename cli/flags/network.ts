@@ -3,12 +3,15 @@ import type { NetworkAttachmentConfig } from '../../proto/types.js';
 import { parseCsv } from './csv.js';
 import { splitPair } from './pairs.js';
 
-/** Options of `docker run`. The docker CLI also takes them for a service, but they have no effect there. */
+/**
+ * Options that only work for `docker run`. The docker CLI also accepts them for a service, but they have no effect
+ * there.
+ */
 const RUN_ONLY = new Set(['ip', 'ip6', 'mac-address', 'link-local-ip', 'gw-priority']);
 
 /**
- * Parses Docker's --network: "NAME", or "name=NAME,alias=OTHER,driver-opt=KEY=VALUE". `target` is the name or id that
- * the user gave, until the id is looked up.
+ * Parses Docker's --network: "NAME", or "name=NAME,alias=OTHER,driver-opt=KEY=VALUE". The returned `target` is the name
+ * or id that the user gave, and is resolved to an id later.
  */
 export function parseNetwork(flag: string, text: string): NetworkAttachmentConfig {
   const invalid = (expected: string) => swarmError('INVALID_FIELD', { field: flag, value: text, expected });

@@ -3,13 +3,13 @@ import { parseEnvFile } from '../../stackfiles/variables/env-file.js';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Splits "key=value" at the first "=". Without one, the value is "". */
+/** Splits "key=value" at the first "=". Without "=", the value is "". */
 export function splitPair(text: string): [key: string, value: string] {
   const at = text.indexOf('=');
   return at < 0 ? [text, ''] : [text.slice(0, at), text.slice(at + 1)];
 }
 
-/** Parses labels and driver options. Later ones win. */
+/** Parses key=value pairs, such as labels and driver options. For a repeated key, the last value wins. */
 export function parsePairs(flag: string, texts: readonly string[]): Record<string, string> {
   const pairs: Record<string, string> = {};
   for (const text of texts) {
@@ -22,8 +22,8 @@ export function parsePairs(flag: string, texts: readonly string[]): Record<strin
 }
 
 /**
- * Adds variables to a list of NAME=value. A later one replaces an earlier one with its name. A name without a value
- * takes its value from the caller's environment. If there is none, the name stays without a value, as in Docker.
+ * Adds variables to a list of NAME=value, replacing earlier variables of the same name. A bare NAME takes its value
+ * from `shellEnv`, or stays without a value if it is not set there, as in Docker.
  */
 export function addEnv(flag: string, present: readonly string[], added: readonly string[], own: Environment): string[] {
   const env = new Map(present.map((entry) => [splitPair(entry)[0], entry]));

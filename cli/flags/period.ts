@@ -1,4 +1,4 @@
-/** Times, such as those of --since and --until, as every command takes them. */
+/** Parses times, such as the values of --since and --until, in the same way for all commands. */
 import { DAY, rfc3339, type Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { isTimeOfDay, MOMENT_FORMS, momentOf } from '../../lib/moment.js';
@@ -10,7 +10,7 @@ while ago: "10m", "2h", "3d". These are local. "2026-01-31T22:00:00Z" and a date
 
 export const zoneOf = ({ env }: Pick<Io, 'env'>): Zone => (env['TZ'] ? zoneNamed(env['TZ']) : undefined) ?? ownZone;
 
-/** `field`: the name of the flag. Throws INVALID_FIELD. */
+/** `field` is the name of the flag. Throws INVALID_FIELD. */
 export function parseMoment(io: Pick<Io, 'env'>, field: string, value: string, now: Millis): Millis {
   const at = momentOf(value, now, zoneOf(io));
   if (at === undefined) throw swarmError('INVALID_FIELD', { field, value, expected: MOMENT_FORMS });
@@ -27,7 +27,8 @@ export function parsePeriod(
   const begin = since === undefined ? '' : rfc3339(since);
   if (flags.until === undefined) return { since: begin, until: '' };
   let until = parseMoment(io, '--until', flags.until, now);
-  // At half past ten, "--since 22:00 --until 23:00" means the hour that is under way.
+  // A time of day normally means its last occurrence. But at 22:30, "--since 22:00 --until 23:00" means the current
+  // hour.
   if (until < (since ?? until) && isTimeOfDay(flags.until)) until = parseMoment(io, '--until', flags.until, now + DAY);
   if (until < (since ?? until))
     throw swarmError('USAGE', { why: `--since ${flags.since} is later than --until ${flags.until}` });

@@ -11,9 +11,8 @@ const PROTOCOLS = ['tcp', 'udp', 'sctp'] as const;
 
 /**
  * Parses Docker's --publish: "published=8080,target=80,protocol=tcp,mode=host", or the short forms "8080:80/tcp" and
- * "8000-8009:80-89" (mode ingress). A range of published ports may lead to one port of the container. Unlike Docker,
- * also takes the only address of the nodes at which to publish the port: "127.0.0.1:8080:80", "[::1]:8080:80",
- * "host_ip=127.0.0.1".
+ * "8000-8009:80-89" (mode ingress). A range of published ports may map to one container port. Unlike Docker, also
+ * accepts a node address to which the port is restricted: "127.0.0.1:8080:80", "[::1]:8080:80", "host_ip=127.0.0.1".
  */
 export function parsePorts(flag: string, text: string): PortConfig[] {
   return text.includes('=') ? [parseLong(flag, text)] : parseShort(flag, text);
@@ -75,9 +74,10 @@ export const portKey = ({ published_port, target_port, protocol, publish_mode, h
   `${host_ip} ${published_port}:${target_port}/${protocol}/${publish_mode}`;
 
 /**
- * --publish-rm: removes the ports that the values name. "80" and "80/udp" name a port in the container, however it is
- * published. "8080:80" names only the one that is published there, "127.0.0.1::80" those at that address, and
- * "target=80,mode=host" those in that mode.
+ * --publish-rm: removes, in place, the ports that match `values`, and returns the values that matched nothing.
+ * - "80" and "80/udp" match a container port, however it is published.
+ * - "8080:80" matches only the container port that is published as 8080.
+ * - "127.0.0.1::80" also requires that address, and "target=80,mode=host" that mode.
  */
 export function removePorts(
   ports: PortConfig[],
@@ -101,7 +101,7 @@ export function removePorts(
   return missed;
 }
 
-/** Returns where the port is published, even if the managers chose the number. */
+/** Returns the published port number, even if the managers assigned that number. */
 const numberOf = (port: PortConfig, published: readonly PortConfig[]): number =>
   port.published_port ||
   (published.find((one) => portKey({ ...one, published_port: 0 }) === portKey(port))?.published_port ?? 0);

@@ -1,4 +1,7 @@
-/** The flags of the readiness check. On update, each one changes only its own setting. */
+/**
+ * The flags of the readiness check, whose failure keeps traffic away from a task. On update, each flag changes only its
+ * own setting.
+ */
 import { swarmError } from '../../lib/errors.js';
 import { formatDuration } from '../../lib/units.js';
 import { READY_DEFAULTS } from '../../model/service/ready-check.js';
@@ -57,7 +60,7 @@ const none = bool<Draft>('--no-ready', 'Remove the readiness check', (draft) => 
 
 export const readyFlags: readonly Flag<Draft>[] = grouped(BEYOND, [...settings, none]);
 
-/** Throws USAGE for flags that would undo each other. */
+/** Throws USAGE for conflicting flags. */
 export function checkReadyFlags(isGiven: (flag: Flag<Draft>) => boolean): void {
   if (isGiven(none) && settings.some(isGiven))
     throw swarmError('USAGE', { why: '--no-ready conflicts with --ready-* options' });

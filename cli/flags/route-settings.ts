@@ -1,4 +1,4 @@
-/** The flags of `swarm update` for proxies and certificates. An empty value returns to the default. */
+/** The flags of `swarm update` for proxies and certificates. An empty value restores the default. */
 import { swarmError } from '../../lib/errors.js';
 import { bitsOf, formatBlock, parseAddress, parseBlock } from '../../lib/ip.js';
 import { PROXY_IMAGE } from '../../model/route/settings.js';
@@ -57,7 +57,7 @@ function contentOf({ readFile }: SettingsDraft, path: string, flag: string): str
   return content;
 }
 
-/** An address stands for a network with only that one. */
+/** Parses a network in CIDR notation. A bare address means a network with only that address. */
 function parseNetwork(flag: string, value: string): string {
   const address = parseAddress(value);
   const block = parseBlock(address ? `${value}/${bitsOf(address.family)}` : value);

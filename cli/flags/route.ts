@@ -34,7 +34,10 @@ export const routeEdit: Edit = {
     }),
 };
 
-/** Takes a whole route too. Its options do not matter, so a wildcard needs none. */
+/**
+ * Returns the host and path that identify a route. Accepts a route with options too, and ignores them. `tls` is set so
+ * that a wildcard host is valid without options.
+ */
 function keyOf(value: string): string {
   const { host, path } = splitRoute(value);
   const address = host.replace(/^https?:\/\//i, '');

@@ -3,15 +3,16 @@ import { Option, type Command } from 'commander';
 import { swarmError } from '../../lib/errors.js';
 import type { App } from '../app.js';
 
-/** `usual`: the name of the default format. */
+/** A --format flag that accepts `defaultFormat` or "json". */
 export const formatOption = (says: string, usual = 'text'): Option =>
   new Option('--format <string>', `${says} ("${usual}", "json") (default "${usual}")`).argParser(
     oneOf('--format', [usual, 'json']),
   );
 
-/** Adds `--format json`, which prints `app.result`. */
+/** Adds `--format json`, with which the command prints its result (`app.result`) as one JSON object on stdout. */
 export function addResultFormat(command: Command, app: App): Command {
-  // A wrong flag ends the parsing, perhaps before --format. Its error must be JSON too.
+  // Scan the raw arguments first: an invalid flag may abort the parsing before --format, and that error must be JSON
+  // too.
   const words = command.parent?.args ?? [];
   app.result.isAsked = words.some(
     (word, at) => word === '--format=json' || (word === '--format' && words[at + 1] === 'json'),
@@ -22,7 +23,10 @@ export function addResultFormat(command: Command, app: App): Command {
   });
 }
 
-/** Returns the usual spelling of a flag that a command has under another name, such as `--yes` for `--force`. */
+/**
+ * Returns a flag that is an alias of the flag `name`, such as `--yes` for `--force`, so that the usual spelling works
+ * in every command.
+ */
 export const sameAs = (flags: string, name: string): Option =>
   new Option(flags, `The same as --${name}`).implies({ [name]: true });
 

@@ -5,9 +5,9 @@ import { makeSeLinuxContext } from '../../proto/blank.js';
 const LABEL_PARTS = ['user', 'role', 'type', 'level'] as const;
 
 /**
- * Parses one value of --security-opt into `into`, with the syntax of `docker run`. As there, a seccomp profile is read
- * from the caller's disk. AppArmor profiles cannot be named, because the API of services has only the default one and
- * none.
+ * Applies one value of --security-opt to `privileges`, with the syntax of `docker run`. As in `docker run`, a seccomp
+ * profile is read from the user's disk. AppArmor profiles cannot be named, because the service API offers only
+ * "default" and "disabled".
  */
 export function parseSecurityOption(
   flag: string,

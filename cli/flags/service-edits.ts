@@ -1,4 +1,7 @@
-/** Flags for the lists of a service and its placement, and the complete set of list flags. */
+/**
+ * Flags that edit the lists of a service and its placement, and the complete set of list flags. Each entry defines
+ * `--NAME` for `service create`, and `--NAME-add` and `--NAME-rm` for `service update`.
+ */
 import { swarmError } from '../../lib/errors.js';
 import type { PlacementPreference } from '../../proto/gen/swarm/v1/PlacementPreference.js';
 import { containerEdits } from './container-edits.js';

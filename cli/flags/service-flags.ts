@@ -64,7 +64,7 @@ const restartFlags: readonly Flag<Draft>[] = [
   ),
 ];
 
-/** Docker's descriptions differ between the two. */
+/** Docker's descriptions differ between the --update-* and the --rollback-* flags. */
 const ROLLOUTS = {
   update: {
     delay: 'Delay between updates',

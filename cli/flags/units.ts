@@ -4,8 +4,8 @@ import { spanOf } from '../../lib/moment.js';
 import * as units from '../../lib/units.js';
 
 /**
- * Parsers of single values, the same as in stack files. Each takes the flag's name for its error, and throws
- * INVALID_FIELD.
+ * Parsers for single values of flags, with the same syntax as in stack files. Each takes the flag's name for its error,
+ * and throws INVALID_FIELD.
  */
 
 /** Parses Go's notation: "1h30m", "1.5s", "0". */
@@ -26,7 +26,7 @@ export function parseBytes(flag: string, text: string): number {
   return bytes;
 }
 
-/** The same for the memory of a container. */
+/** Like `parseBytes`, but rejects a bare number that is too small to be meant as bytes of memory. */
 export function parseMemory(flag: string, text: string): number {
   const bytes = parseBytes(flag, text);
   if (String(bytes) !== text || !units.lacksUnit(bytes)) return bytes;
@@ -69,8 +69,7 @@ export function parseBool(flag: string, text: string): boolean {
 }
 
 /**
- * Returns the one of `words` that the user means. They are written as in our .proto files, but the user writes "-" for
- * "_".
+ * Returns the choice that `text` names. `choices` are spelled as in the .proto files, but the user writes "-" for "_".
  */
 export function parseWord<W extends string>(flag: string, text: string, words: readonly W[]): W {
   const wanted = text.toLowerCase().replaceAll('-', '_');
@@ -80,7 +79,10 @@ export function parseWord<W extends string>(flag: string, text: string, words: r
   throw swarmError('INVALID_FIELD', { field: flag, value: text, expected: `one of ${expected}` });
 }
 
-/** Parses a duration that may begin with days. It is above zero, and its nanoseconds fit into a field of 64 bits. */
+/**
+ * Parses a positive duration that may include days, such as "7d". It is limited to 100 years, so that its nanoseconds
+ * fit into 64 bits.
+ */
 export function parseSpan(flag: string, text: string): Millis {
   const span = spanOf(text);
   if (span && span <= 100 * 365 * DAY) return span;

@@ -1,4 +1,7 @@
-/** The flags `--on-loss` and `--shared-volume` of services. */
+/**
+ * The flags that set a service's policies for its volumes: `--on-loss` (what a task does if the node with its volume is
+ * lost) and `--shared-volume` (all tasks use one copy).
+ */
 import { swarmError } from '../../lib/errors.js';
 import { localVolumes } from '../../model/service/local-volumes.js';
 import { isChosen, mountedOnly, namedVolumes } from '../../model/volume/policy.js';
@@ -6,7 +9,9 @@ import { makeVolumePolicy } from '../../proto/blank.js';
 import type { ServiceSpec, VolumePolicy } from '../../proto/types.js';
 import { parseWord } from './units.js';
 
-/** `value`: [VOLUME=]CHOICE. An empty choice leaves it to the cluster again. The mounts must be final by now. */
+/**
+ * `value` is [VOLUME=]CHOICE. An empty choice restores the cluster's default. The mount flags must already be applied.
+ */
 export function setOnLoss(spec: ServiceSpec, flag: string, value: string): void {
   const at = value.lastIndexOf('=');
   const word = value.slice(at + 1);
@@ -17,7 +22,7 @@ export function setOnLoss(spec: ServiceSpec, flag: string, value: string): void 
   for (const source of value === '' ? mounted : sources) setPolicy(spec, source, { on_loss });
 }
 
-/** `value`: VOLUME, VOLUME=true or VOLUME=false. The mounts must be final by now. */
+/** `value` is VOLUME, VOLUME=true or VOLUME=false. The mount flags must already be applied. */
 export function setShared(spec: ServiceSpec, flag: string, value: string): void {
   const source = value.replace(/=(true|false)$/, '');
   const mounted = namedVolumes(spec.task_template);
@@ -40,7 +45,7 @@ function notMounted(flag: string, value: string, mounted: readonly string[]): Er
   return swarmError('INVALID_FIELD', { field: flag, value, expected });
 }
 
-/** A policy ends with its mount. */
+/** Removes the policies of volumes that are no longer mounted. */
 export function settleVolumePolicies(spec: ServiceSpec): void {
   spec.volumes = mountedOnly(spec.volumes, spec.task_template);
 }

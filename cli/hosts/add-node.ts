@@ -1,4 +1,7 @@
-/** Makes hosts nodes of the swarm. */
+/**
+ * The steps of `swarm node add`: checks a host, installs swarm-ts on it over ssh, and joins it to the swarm. A "build"
+ * is an exact version of swarm-ts.
+ */
 import { must } from '../../lib/assert.js';
 import type { Millis } from '../../lib/clock.js';
 import { messageOf, SwarmError, swarmError } from '../../lib/errors.js';
@@ -14,10 +17,13 @@ import { managersOf, type SwarmView } from './view.js';
 import { untilHealthy } from './wait.js';
 import { problemSeenByManagers } from './node-health.js';
 
-/** A new manager first receives the whole state. */
+/** Long, because a new manager must first receive the whole cluster state. */
 const READY_MS: Millis = 120_000;
 
-/** Returns the node that a host already is, or undefined if it may join. Changes nothing. Throws HOST_TAKEN. */
+/**
+ * Returns the host's node if the host is already in this swarm, or undefined if the host may join. Changes nothing.
+ * Throws HOST_TAKEN.
+ */
 export async function nodeOn(host: Host, view: SwarmView, clusterId: string): Promise<Node | undefined> {
   const taken = (why: string): SwarmError => swarmError('HOST_TAKEN', { host: host.name, why });
   if (!(await host.hasTraces())) return undefined;
@@ -34,13 +40,13 @@ export async function nodeOn(host: Host, view: SwarmView, clusterId: string): Pr
   return node;
 }
 
-/** Returns the newest version among the managers. An older one could not become a manager. */
+/** Returns the newest build among the managers. A node with an older build could not become a manager. */
 export function buildOf(view: SwarmView): string {
   const builds = managersOf(view).map(({ description }) => description?.swarm_version ?? '');
   return builds.reduce((newest, build) => (isOlder(newest, build) ? build : newest), '');
 }
 
-/** Returns the package of a build: this command's own, or a manager's. Throws PACKAGE_MISSING. */
+/** Returns the package of a build, in base64: this command's own package, or a manager's. Throws PACKAGE_MISSING. */
 export async function packageOf({ io }: App, build: string, view: SwarmView, hosts: Hosts): Promise<string> {
   if (io.version === build) return (await ownPackage(io)).archive;
   const managers = managersOf(view).filter(({ description }) => description?.swarm_version === build);
@@ -61,16 +67,19 @@ export interface Joining {
   token: string;
   /** host:port of a manager. */
   manager: string;
-  /** More words for `swarm join`. */
+  /** Additional arguments for `swarm join`. */
   flags: readonly string[];
-  /** What `installOn` has returned. */
+  /** The host's folder with the `swarm` program, as `installPackage` returns it. */
   bin: string;
 }
 
-/** Installs a package, in base64, on a host that is in no swarm. Returns the folder of its `swarm`. */
+/**
+ * Installs a package, given in base64, on a host that is in no swarm. Returns the folder of the installed `swarm`
+ * program.
+ */
 export async function installOn(host: Host, archive: string): Promise<string> {
   const build = await host.unpack(archive);
-  // The daemon keeps running after `swarm leave`, and after a join that failed.
+  // A daemon of another build may still be running, after `swarm leave` or a failed join.
   const runs = (await host.status())?.version ?? build;
   if (runs !== build) {
     const why = await host.switchTo({ from: { build: runs, level: 0 }, to: build, mayGoBack: false, unlockKey: '' });

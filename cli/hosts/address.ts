@@ -1,14 +1,14 @@
-/** How a node is reached by SSH. */
+/** Determines a node's SSH address. */
 import { isIPv6 } from 'node:net';
 import type { Node } from '../../proto/types.js';
 import type { SshAddress } from '../remote/ssh.js';
 
-/** Label of a node with its address, such as "ssh://deploy@10.0.0.2:2222". */
+/** The node label that holds the node's SSH address, such as "ssh://deploy@10.0.0.2:2222". */
 export const SSH_LABEL = 'swarm-ts.ssh';
 
 /**
- * Returns the address in a node's label. Without one, the node is expected at the address that the managers see, with
- * the user and port of `like`, or else as root.
+ * Returns the address in the node's label. Without the label, uses the IP address that the managers see, with the user
+ * and port of `defaults`.
  */
 export function sshAddressOf(
   { spec, status }: Node,

@@ -11,10 +11,10 @@ import { PROGRAMS } from './release.js';
 /** The content of each file, by its path below the top folder. */
 export type Files = ReadonlyMap<string, Buffer>;
 
-/** Over ten times the size of the unpacked package. It keeps a wrong file from filling the memory. */
+/** Over ten times the size of the unpacked package. The limit keeps a wrong file from exhausting memory. */
 export const PACKAGE_BYTES_MAX = 128 * 1024 * 1024;
 
-/** `what`: names the archive in errors. Throws PACKAGE_INVALID. */
+/** Returns the files in a package's archive. `archiveName` is used in errors. Throws PACKAGE_INVALID. */
 export async function filesIn(archive: Uint8Array, what: string): Promise<Files> {
   const files = await readEntries(archive).catch((error: unknown) => {
     throw swarmError('PACKAGE_INVALID', { what, why: `it does not unpack (${messageOf(error)})` }, { cause: error });
@@ -44,7 +44,7 @@ export async function archiveOf(files: Files, top = 'package'): Promise<Buffer> 
   return gzipSync(await buffer(entries));
 }
 
-/** Reads an installed package, or what a checkout would put into one. */
+/** Reads an installed package, or the files of a checkout that would go into a package. */
 export function filesOf(folder: string): Files {
   const { files: listed } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as { files: string[] };
   const below = (path: string): string[] =>

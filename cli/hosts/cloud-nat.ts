@@ -1,4 +1,7 @@
-/** Notices a 1:1 NAT in front of a host, as at EC2, Google Cloud and Azure, from the user's own SSH connection. */
+/**
+ * Detects a 1:1 NAT in front of a new swarm's first manager, as at EC2, Google Cloud and Azure, by looking at the
+ * user's own SSH connection.
+ */
 import { isIP } from 'node:net';
 import { SwarmError } from '../../lib/errors.js';
 import { shellQuote } from '../../lib/shell-quote.js';
@@ -10,11 +13,11 @@ import type { SshHost } from '../remote/ssh.js';
 const isPublic = (address: string): boolean => isIP(address) !== 0 && !isPrivateAddress(address);
 
 interface FirstManager {
-  /** HOST:PORT. */
+  /** The manager's advertised address, as HOST:PORT. */
   advertised: string;
-  /** 0: the default. */
+  /** 0 means the default port. */
   dataPathPort: number;
-  /** Undefined: the command runs on that host. */
+  /** Undefined if the command runs on the manager's host. */
   ssh: Pick<SshHost, 'address' | 'run'> | undefined;
   env: Readonly<Record<string, string | undefined>>;
 }
@@ -25,7 +28,8 @@ export async function natWarnings({ advertised, dataPathPort, ssh, env }: FirstM
   const connection = ssh ? await connectionOf(ssh) : (env['SSH_CONNECTION'] ?? '');
   const [client = '', , arrivedAt = ''] = connection.split(' ');
   const dialed = ssh?.address.host ?? '';
-  // A name does not tell its address. But a public client cannot have dialed a private address.
+  // If the user dialed a host name, its address is unknown. But a client with a public address cannot have dialed a
+  // private address.
   if (!isPrivateAddress(arrivedAt) || !isPublic(isIP(dialed) ? dialed : client)) return [];
   const swarm = ssh ? `swarm -H ${shellQuote(ssh.address.text)}` : 'swarm';
   const address = isIP(dialed) ? dialed : 'PUBLIC_ADDRESS';
@@ -37,7 +41,7 @@ export async function natWarnings({ advertised, dataPathPort, ssh, env }: FirstM
   ];
 }
 
-/** The swarm exists by now, so a broken connection must not make the command fail. */
+/** Returns "" on errors: the swarm already exists at this point, so a broken connection must not fail the command. */
 async function connectionOf(ssh: Pick<SshHost, 'run'>): Promise<string> {
   try {
     return (await ssh.run('echo "$SSH_CONNECTION"')).stdout;

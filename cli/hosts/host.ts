@@ -1,4 +1,7 @@
-/** A host on which a command installs swarm-ts. */
+/**
+ * A host on which a command installs or upgrades swarm-ts. The command uploads the installer (a small Node.js program),
+ * and runs it as root once for each request.
+ */
 import { RUNTIME_FILE } from '../../host/runtime-file.js';
 import { swarmError } from '../../lib/errors.js';
 import { DEFAULT_HOST, socketPath } from '../connect.js';
@@ -11,19 +14,22 @@ import { HostRuntime, type NeededRuntime } from './runtime/on-host.js';
 import { asRoot, type Shell } from './shell.js';
 
 const FOLDER = '/run/swarm-ts';
-/** `$1`: the size of the program. A connection that breaks looks like the end of the input. */
+/**
+ * Stores the installer from stdin. `$1` is its size, which is checked because a broken connection looks like the end of
+ * the input.
+ */
 const RECEIVE = `mkdir -p -m 700 ${FOLDER} && cd ${FOLDER} && cat >$$ && [ "$(wc -c <$$)" -eq "$1" ] && mv $$ installer.cjs`;
-/** `$1`: a Node.js. */
+/** Runs the installer. `$1` is the path of a Node.js. */
 const READ = `exec "$1" ${FOLDER}/installer.cjs`;
 /**
- * Waits for a restart that an interrupted command has left running. The request arrives first, so that a connection
- * that falls silent holds no lock.
+ * Runs the installer under a lock, which waits for a restart that an interrupted command has left running. The request
+ * is read before the lock is taken, so that a stalled connection holds no lock.
  */
 const CHANGE = `request=$(cat) && printf %s "$request" | flock ${FOLDER}/lock "$1" ${FOLDER}/installer.cjs`;
 
 /**
- * Runs the `swarm` in the folder `$1` with the words in its input. Every version takes them so, and no list of processes
- * has them.
+ * Runs the `swarm` program in the folder `$1`, with arguments from stdin. That works with every version, and keeps the
+ * arguments out of the process list.
  */
 const SWARM = `top=$1/../lib/node_modules/swarm-ts
 node=$top/${RUNTIME_FILE}; [ -x "$node" ] || node=node
@@ -32,17 +38,17 @@ const main = fs.realpathSync(process.argv[1]);
 process.argv = [process.execPath, main, ...JSON.parse(fs.readFileSync(0, "utf8"))];
 import(url.pathToFileURL(main));' "$top/${PROGRAMS.swarm}"`;
 
-/** `$1`: the control socket. */
+/** Prints the files that show that swarmd has run on the host. `$1` is the control socket. */
 const TRACES = `for trace in "$1" ${DEFAULT_STATE_DIR}/node.json /etc/systemd/system/swarmd*.service; do
   [ ! -e "$trace" ] || echo "$trace"
 done`;
 
 /**
- * All methods throw the errors of `SshHost`, SUDO_NEEDED and INSTALLER_FAILED. Those of the installer
- * need a Node.js, so they send one to a host that has none, and also throw the errors of `HostRuntime`.
+ * All methods throw the errors of `SshHost`, SUDO_NEEDED and INSTALLER_FAILED. The installer's methods need a Node.js,
+ * so they upload one to a host that has none, and also throw the errors of `HostRuntime`.
  */
 export class Host implements Installer {
-  /** For messages: its address. */
+  /** The host's address, for messages. */
   readonly name: string;
   /** Runs scripts as root. */
   readonly shell: Shell;
@@ -51,7 +57,7 @@ export class Host implements Installer {
   readonly #runtime: HostRuntime;
   #hasProgram = false;
 
-  /** `socket`: the address of its daemon's control socket. */
+  /** `socket` is the address of the control socket of the host's daemon. */
   constructor(name: string, shell: Shell, socket: string, { installer, supply }: Kit) {
     this.name = name;
     this.shell = asRoot(shell, name);
@@ -70,7 +76,7 @@ export class Host implements Installer {
     return (await this.#must(TRACES, '', [socketPath(this.#socket)])) !== '';
   }
 
-  /** Runs the `swarm` in a folder of the host. The words may contain secrets. */
+  /** Runs the `swarm` program in the host's folder `bin`. The arguments may contain secrets. */
   swarm(bin: string, words: readonly string[]): Promise<ScriptResult> {
     const input = JSON.stringify(['--host', this.#socket, ...words]);
     return this.shell.run(SWARM, { args: [bin], input });
@@ -106,7 +112,7 @@ export class Host implements Installer {
     const { code, stdout, stderr } = await this.shell.run(script, { args, input });
     if (code === 0) return stdout;
     this.#hasProgram = false; // a reboot empties /run
-    // Node.js prints the line of code with an error, which is the whole program.
+    // Long lines are dropped: Node.js prints the source line of an error, and the installer is one long line.
     const said = stderr.split('\n').filter((line) => line.trim() !== '' && line.length < 500);
     throw swarmError('INSTALLER_FAILED', { host: this.name, why: said.join('\n') || `exit code ${code}` });
   }

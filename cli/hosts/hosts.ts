@@ -1,4 +1,4 @@
-/** The hosts that one command logs in to. */
+/** Opens ssh connections to the hosts that one command works on, and closes them when the command is done. */
 import type { Node } from '../../proto/types.js';
 import type { App } from '../app.js';
 import { unary } from '../call.js';
@@ -13,9 +13,9 @@ export class Hosts {
   /** The id of the node that the command talks to. */
   readonly entry: string;
   readonly #app: App;
-  /** The host of that node, unless the command reaches it over TLS. */
+  /** The host of the connected node. Undefined if the command reaches the node over TLS. */
   readonly #machine: Machine | undefined;
-  /** Read at once, because an upgrade of this host moves the files of this command. */
+  /** Loaded up front, because an upgrade of this host moves this command's own files. */
   readonly #kit: Kit;
   readonly #logins: SshHost[] = [];
 
@@ -26,7 +26,7 @@ export class Hosts {
     this.#kit = kitOf(app.io);
   }
 
-  /** Closes all logins when `work` has ended. Throws NOT_BUNDLED. */
+  /** Runs `work` with a pool, and closes all of its connections afterwards. Throws NOT_BUNDLED. */
   static async during<T>(app: App, work: (hosts: Hosts) => Promise<T>): Promise<T> {
     const { node_id } = await unary(app.local, 'GetStatus', {});
     const hosts = new Hosts(app, node_id, app.endpoint.machineInUse);
@@ -37,19 +37,19 @@ export class Hosts {
     }
   }
 
-  /** The id of the node on whose host the command runs. */
+  /** The id of the node on whose host the command runs. Undefined if the command is connected to a remote host. */
   get own(): string | undefined {
     return this.#machine && !this.#machine.ssh ? this.entry : undefined;
   }
 
-  /** Throws INVALID_FIELD. */
+  /** Returns the host at an SSH address. Throws INVALID_FIELD. */
   at(address: string): Host {
     const ssh = new SshHost(parseSshAddress(address), this.#app.io.env);
     this.#logins.push(ssh);
     return hostOver(ssh, this.#kit);
   }
 
-  /** Throws INVALID_FIELD for a wrong label. */
+  /** Returns a node's host. Throws INVALID_FIELD if the node's SSH label is malformed. */
   of(node: Node): Host {
     const machine = this.#machine;
     if (!machine || node.id !== this.entry) return this.at(sshAddressOf(node, machine?.ssh?.address));

@@ -5,7 +5,10 @@ import { untilHealthy } from './wait.js';
 
 const TRIES_MS: Millis = 15_000;
 
-/** Stores the address of a node in its label, or warns. A new node changes with each report, so this may take tries. */
+/**
+ * Stores a node's SSH address in its label, and only warns if that fails. The update is retried, since each status
+ * report of a new node changes the node's version.
+ */
 export async function rememberAddress(app: App, id: string, address: string): Promise<void> {
   const label = async (): Promise<undefined> => {
     const { version, spec } = await app.cluster.getNode({ ref: id });

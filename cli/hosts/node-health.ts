@@ -1,9 +1,9 @@
-/** Decides whether a node is healthy. Pure. */
+/** Decides whether a node is healthy. No I/O. */
 import { nodeReason } from '../../model/reasons.js';
 import type { LocalStatus } from '../../proto/gen/swarm/v1/LocalStatus.js';
 import type { Node } from '../../proto/types.js';
 
-/** Returns what the managers find wrong with a node, or undefined if it does its work in its role. */
+/** Returns the problem that the managers see with a node, or undefined if the node works in its role. */
 export function problemSeenByManagers({ spec, status, manager_status }: Node): string | undefined {
   if (status.state !== 'ready')
     return `the managers see it as ${status.state}${status.message && ` (${status.message})`}`;
@@ -15,7 +15,7 @@ export function problemSeenByManagers({ spec, status, manager_status }: Node): s
   return 'the other managers do not reach its manager';
 }
 
-/** Returns what a node's own daemon finds wrong, or undefined. */
+/** Returns the problem that a node's own daemon reports, or undefined. */
 export function problemReportedByNode({ state, error, role, manager }: LocalStatus): string | undefined {
   const reason = error && `: ${error}`;
   if (state === 'locked') return 'its manager is locked';
@@ -28,18 +28,18 @@ export function problemReportedByNode({ state, error, role, manager }: LocalStat
 }
 
 /**
- * Returns why a node is not healthy with a build after its restart, or undefined if it is. `before`: the node before the
- * restart. Networks that did not work then are not held against the build.
+ * Returns why a node is not healthy after its restart with `build`, or undefined if it is healthy. `before` is the node
+ * before the restart. Network problems that already existed then are not blamed on the build.
  */
 export function problemAfterRestart(build: string, status: LocalStatus, node: Node, before: Node): string | undefined {
   if (status.version !== build) return `it runs ${status.version}`;
   const trouble = problemReportedByNode(status) ?? problemSeenByManagers(node);
   if (trouble !== undefined) return trouble;
-  // Until then, what the managers say is about the daemon before the restart.
+  // Until the node reports the new build, the managers' view describes the daemon from before the restart.
   if (node.description?.swarm_version !== build) return 'it has not reported to the managers';
   for (const kind of ['network_problem', 'encryption_problem'] as const) {
     const problem = node.description[kind];
-    // Before 0.22.0, only a shortcoming said that the kernel has no VXLAN.
+    // Before 0.22.0, a kernel without VXLAN was only reported in `shortcomings`.
     const wasKnown =
       before.description?.[kind] || before.description?.shortcomings.some((line) => line.startsWith('vxlan:'));
     if (problem !== '' && !wasKnown) return `its networks do not work: ${problem}`;

@@ -1,4 +1,4 @@
-/** The packages on this machine: a file, or the one that this command is part of. */
+/** Loads packages of swarm-ts on this machine: from a file, or the package that this command is part of. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import * as v from 'valibot';
@@ -12,7 +12,7 @@ import { Supply } from './runtime/supply.js';
 export interface Package {
   /** In base64, as the installer takes it. */
   archive: string;
-  /** Its size when it is unpacked. */
+  /** The package's unpacked size. */
   bytes: number;
   /** Undefined for a version before 0.7.0. */
   release: Release | undefined;
@@ -38,10 +38,11 @@ export async function ownPackage(io: Io): Promise<Package> {
   return described(await archiveOf(files), files);
 }
 
-/** What a command brings to its hosts, whatever package they get. */
+/** What a command needs to work on hosts, whichever package they get. */
 export interface Kit {
-  /** The code of its installer. */
+  /** The source code of the installer program. */
   installer: string;
+  /** Provides a Node.js for hosts that have none. */
   supply: Supply;
 }
 

@@ -3,7 +3,7 @@
 export interface Release {
   /** As `swarmd --version` prints it: "0.7.0+1a2b3c4d". */
   build: string;
-  /** Its feature level. */
+  /** The release's feature level: a number that says which options it supports. */
   level: number;
 }
 
@@ -14,10 +14,10 @@ export const INSTALLER_FILE = 'dist/bundle/installer.cjs';
 /** The main file of each program, as `bin` of package.json lists them. */
 export const PROGRAMS = { swarm: 'dist/bundle/cli/main.js', swarmd: 'dist/bundle/node/main.js' } as const;
 
-/** A build also names a folder. */
+/** Whether the text is a valid build. The check is strict, since a build is also used as a folder name. */
 export const isBuild = (text: string): boolean => /^\d+\.\d+\.\d+[\w.+-]*$/.test(text);
 
-/** Compares the numbers of two versions. Commits of one version have no order. */
+/** Compares the numeric parts of two versions. Different commits of one version have no order. */
 export function isOlder(version: string, other: string): boolean {
   const [ours, theirs] = [numbersOf(version), numbersOf(other)];
   const differences = theirs.map((number, at) => (ours[at] ?? 0) - number);

@@ -8,18 +8,18 @@ import { swarmError } from '../../lib/errors.js';
 import type { Env } from '../author.js';
 import type { RunOptions, ScriptResult } from '../remote/ssh.js';
 
-/** Runs scripts for sh, as `SshHost` does. */
+/** Runs sh scripts. `SshHost` implements this for remote hosts. */
 export interface Shell {
   run(script: string, options?: RunOptions & { input?: string | Uint8Array }): Promise<ScriptResult>;
 }
 
-/** The shell of this host. Its scripts have a session of their own, so that Ctrl-C ends none halfway. */
+/** Runs scripts on this host, each in its own session, so that Ctrl-C does not interrupt a script halfway. */
 export const ownShell = (env: Env): Shell => ({
   run: async (script, { args = [], input = '' } = {}) => {
     const node = isOurRuntime(process.execPath) ? [] : [dirname(process.execPath)];
     const PATH = [...node, env['PATH'] ?? '/usr/bin:/bin'].join(':');
     const child = spawn('/bin/sh', ['-c', script, 'sh', ...args], { env: { ...env, PATH }, detached: true });
-    child.stdin.on('error', () => undefined).end(input); // a script may end without reading; its exit code counts
+    child.stdin.on('error', () => undefined).end(input); // a script may exit without reading stdin
     const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
     return { code: child.exitCode ?? 1, stdout, stderr };
   },
@@ -27,13 +27,18 @@ export const ownShell = (env: Env): Shell => ({
 
 const NO_SUDO = 77;
 
-/** sudo replaces the PATH, in which the user's Node.js may be. It comes back as `$0`. */
+/**
+ * sudo resets PATH, which may contain the user's Node.js. So the original PATH is passed as `$0`, and appended again.
+ */
 const AS_ROOT = `script='PATH=$PATH:$0:/usr/local/sbin:/usr/sbin:/sbin; cd /; '$1; shift
 [ "$(id -u)" != 0 ] || exec sh -c "$script" "$PATH" "$@"
 sudo -n true || exit ${NO_SUDO}
 exec sudo -n -H sh -c "$script" "$PATH" "$@"`;
 
-/** The list of processes shows the scripts and their arguments, so secrets belong in the input. Throws SUDO_NEEDED. */
+/**
+ * Wraps a shell so that its scripts run as root. The process list shows scripts and their arguments, so secrets belong
+ * in stdin. Throws SUDO_NEEDED.
+ */
 export const asRoot = (shell: Shell, host: string): Shell => ({
   run: async (script, options = {}) => {
     const result = await shell.run(AS_ROOT, { ...options, args: [script, ...(options.args ?? [])] });

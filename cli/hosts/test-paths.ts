@@ -1,4 +1,4 @@
-/** The last step of `swarm node add`. */
+/** The last step of `swarm node add`: tests the network paths from the new nodes to all other nodes. */
 import { messageOf, SwarmError } from '../../lib/errors.js';
 import { someOf } from '../../lib/some-of.js';
 import { brokenPathsOf, explainPaths } from '../../model/network/paths.js';
@@ -9,7 +9,7 @@ import { viewOf } from './view.js';
 
 const TIMEOUT_MS = 90_000;
 
-/** Tests the paths from these nodes to the others. A failure is only a warning, because the nodes have joined. */
+/** A failure is only a warning, because the nodes have already joined. */
 export async function testPaths(app: App, nodes: readonly Node[]): Promise<void> {
   app.io.err('Testing the network paths to the other nodes\n');
   const lines = await Promise.all(nodes.map((node) => resultsOf(app, node)));

@@ -1,4 +1,4 @@
-/** What the managers know of the nodes. */
+/** A snapshot of the swarm's nodes as the managers see them, for the commands that work on hosts. */
 import type { Millis } from '../../lib/clock.js';
 import type { Node as NodeMessage } from '../../proto/gen/swarm/v1/Node.js';
 import { storedNode } from '../../proto/objects.js';
@@ -7,11 +7,11 @@ import type { Node } from '../../proto/types.js';
 export interface SwarmView {
   /** The swarm's feature level. */
   level: number;
-  /** Without their certificates. */
+  /** The nodes, without their certificates. */
   nodes: Node[];
 }
 
-/** A manager may be restarting, and another one can be asked. */
+/** Short, since a manager may be restarting, and another manager can be asked instead. */
 export const ANSWER_MS: Millis = 10_000;
 
 type Read<Response> = (request: object, options: { timeoutMs: Millis }) => Promise<Response>;

@@ -1,4 +1,4 @@
-/** Waits until something is healthy, and stays so. */
+/** Polls a health check until it passes, and keeps passing. */
 import { sleep, type Clock, type Millis } from '../../lib/clock.js';
 import { messageOf, SwarmError } from '../../lib/errors.js';
 
@@ -6,13 +6,13 @@ const PAUSE_MS: Millis = 500;
 
 export interface Patience {
   timeout: Millis;
-  /** How long there must be no trouble. */
+  /** How long the check must pass without interruption. */
   steady?: Millis;
 }
 
 /**
- * Calls `look` until it finds no trouble. Returns the last trouble if there still is one after the timeout. An expected
- * error counts as trouble, because daemons restart meanwhile.
+ * Calls `check` until it finds no problem. Returns the last problem if there still is one after the timeout. A
+ * SwarmError counts as a problem and is retried, because daemons restart during the wait.
  */
 export async function untilHealthy(
   clock: Clock,

@@ -1,6 +1,6 @@
 /**
- * A Docker Swarm as the Docker API shows it, with what a new swarm needs of each object. `swarm migrate save` writes it
- * to a file, and `swarm migrate load` reads it.
+ * The file format of a saved Docker Swarm: its objects as the Docker API shows them, reduced to what a new swarm needs.
+ * `swarm migrate save` writes the file, and `swarm migrate load` reads it.
  */
 import type { DockerNetwork } from '../../model/json/network-spec.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
@@ -16,7 +16,7 @@ export interface DockerNode {
 }
 export interface DockerPayload {
   ID: string;
-  /** `Data`: base64. Docker never shows that of a secret. */
+  /** `Data` is in base64. Docker's API never returns the data of a secret. */
   Spec: { Name: string; Labels?: Labels; Data?: string; Templating?: object | null; Driver?: object | null };
 }
 export interface DockerService {
@@ -32,18 +32,21 @@ export interface DockerService {
 }
 
 export interface DockerSwarm {
-  /** The `swarm init` that keeps the settings; "" if they are Docker's defaults. */
+  /** The `swarm init` command that reproduces the swarm's settings. "" if they are Docker's defaults. */
   init: string;
   nodes: DockerNode[];
   networks: (DockerNetwork & { Id: string })[];
   secrets: DockerPayload[];
   configs: DockerPayload[];
   services: DockerService[];
-  /** The hosts on which tasks were running, by service. */
+  /** The names of the hosts on which tasks were running, keyed by service id. */
   places: Record<string, string[]>;
 }
 
-/** A host that has left and joined again is listed twice. Returns its last node, with the labels of all. */
+/**
+ * A host that has left and joined again is listed twice. Returns the last node of each host, with the labels of all of
+ * its nodes.
+ */
 export function hostsOf<One extends DockerNode>(nodes: readonly One[]): One[] {
   const hosts = new Map<string, One>();
   for (const node of nodes) {
@@ -65,7 +68,10 @@ const payload = objectWith({
 });
 const subnet = objectWith({ Subnet: someText, IPRange: someText, Gateway: someText });
 
-/** What a plan relies on. It checks the rest of a service itself, and leaves out only that service. */
+/**
+ * Covers only what the migration plan relies on. The plan checks the rest of each service itself, and skips only a
+ * service that is invalid.
+ */
 const SAVED = objectWith({
   nodes: listOf(
     objectWith({

@@ -1,4 +1,6 @@
-/** Plans the networks of a saved Docker Swarm, including the one of the routing mesh. Pure. */
+/**
+ * Plans how the networks of a saved Docker Swarm are recreated in this swarm, including the ingress network. No I/O.
+ */
 import { readNetworkSpec } from '../../model/json/network-spec.js';
 import { containsAddress, overlaps, parseBlock } from '../../lib/ip.js';
 import { isEncrypted } from '../../model/network/encryption.js';
@@ -14,14 +16,14 @@ export interface NetworksHere {
   nodes: readonly Node[];
   /** Names of the networks that exist already. */
   networks: ReadonlySet<string>;
-  /** `isInUse`: a service publishes ports through it. */
+  /** The existing ingress network. `isInUse` is true if a service publishes ports through it. */
   ingress: { network: Network; isInUse: boolean } | undefined;
 }
 
 export interface NetworkPlan {
-  /** The ingress network to remove first. `networks` has its successor. */
+  /** The ingress network to remove first. Its replacement is in `networks`. */
   oldIngress: Network | undefined;
-  /** In the order of their creation. */
+  /** The networks to create, in order. */
   networks: NetworkSpec[];
 }
 
@@ -34,14 +36,15 @@ export function planNetworks(saved: DockerSwarm, here: NetworksHere, warnings: s
   const missing = own.filter(({ name }) => !here.networks.has(name) || name === present?.spec.name);
   const ingress = newIngress(saved, here, missing, warnings);
   if (!ingress) return { oldIngress: undefined, networks: missing };
-  // If the managers choose its subnet, they must know those of the others.
+  // If the managers choose the ingress network's subnet, it is created last, so that they know the other networks'
+  // subnets.
   return {
     oldIngress: present,
     networks: subnetsOf(ingress).length > 0 ? [ingress, ...missing] : [...missing, ingress],
   };
 }
 
-/** Describes what matters most about a network. */
+/** Summarizes a network: its subnets, and whether it is the ingress network or encrypted. */
 export function networkDetails(spec: NetworkSpec): string {
   const flags = [
     ...(spec.ingress ? ['ingress'] : []),
@@ -51,8 +54,8 @@ export function networkDetails(spec: NetworkSpec): string {
 }
 
 /**
- * Returns the ingress network to create, if any. The present one is replaced only while it is as `swarm init` made it,
- * and unused. Otherwise a warning names the differences.
+ * Returns the ingress network to create, if any. The existing one is replaced only if it is unused, and unchanged since
+ * `swarm init`. Otherwise a warning names the differences.
  */
 function newIngress(
   saved: DockerSwarm,
@@ -80,16 +83,19 @@ function newIngress(
   return undefined;
 }
 
-/** Docker's default has 253 addresses, and nobody has chosen it. */
+/** Docker's default has only 253 addresses, and is not a user's choice. */
 const DOCKERS_INGRESS = '10.0.0.0/24';
 
-/** Leaves the choice of the subnet to the managers, if the ingress network has Docker's default. */
+/** Lets the managers choose the subnet if the ingress network has Docker's default. */
 function withRoom(spec: NetworkSpec): NetworkSpec {
   const configs = (spec.ipam?.configs ?? []).filter(({ subnet }) => subnet !== DOCKERS_INGRESS);
   return { ...spec, ipam: spec.ipam && { ...spec.ipam, configs } };
 }
 
-/** Docker gives its ingress network the first subnet of the pool, even if the hosts are in it. */
+/**
+ * Drops subnets that contain a node's address. Docker gives its ingress network the first subnet of the pool, even if
+ * the hosts are in it.
+ */
 function avoidingNodes(spec: NetworkSpec, nodes: readonly Node[], warnings: string[]): NetworkSpec {
   const configs = (spec.ipam?.configs ?? []).filter(({ subnet }) => {
     const addr = nodes.map(({ status }) => status.addr).find((addr) => containsAddress(subnet, addr));
@@ -102,7 +108,7 @@ function avoidingNodes(spec: NetworkSpec, nodes: readonly Node[], warnings: stri
   return { ...spec, ipam: spec.ipam && { ...spec.ipam, configs } };
 }
 
-/** Returns what `present` lacks, each as the end of a sentence that begins with "it". */
+/** Returns how the existing network differs from `desired`, each as the end of a sentence that begins with "it". */
 function differencesOf(wanted: NetworkSpec, { spec, state }: Network): string[] {
   const [theirs, ours] = [optionsOf(wanted), optionsOf(spec)];
   const { mtu } = NETWORK_OPTIONS;
@@ -123,7 +129,7 @@ function differencesOf(wanted: NetworkSpec, { spec, state }: Network): string[] 
   return table.flatMap(([differs, how]) => (differs ? [how] : []));
 }
 
-/** Returns how the ingress network is in the way of new networks. */
+/** Returns the overlaps between the existing ingress network and the networks to create. */
 function conflictsOf({ state }: Network, others: readonly NetworkSpec[]): string[] {
   const taken = (state?.ipam ?? []).flatMap(({ subnet }) => parseBlock(subnet) ?? []);
   const isTaken = (subnet: string): boolean => {

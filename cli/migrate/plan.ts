@@ -1,4 +1,4 @@
-/** Plans what to create here for a saved Docker Swarm, and what to tell the user. Pure. */
+/** Plans which objects of a saved Docker Swarm to create in this swarm, and which warnings to show. No I/O. */
 import { readServiceSpec } from '../../model/json/service-spec.js';
 import { messageOf } from '../../lib/errors.js';
 import { shellQuote } from '../../lib/shell-quote.js';
@@ -16,7 +16,7 @@ import { hostsOf, type DockerPayload, type DockerService, type DockerSwarm } fro
 import { planNetworks, type NetworkPlan, type NetworksHere } from './networks.js';
 
 export interface Here extends NetworksHere {
-  /** Names of the objects that exist already. They stay as they are. */
+  /** Names of the objects that exist already. These are not changed. */
   secrets: ReadonlySet<string>;
   configs: ReadonlySet<string>;
   services: ReadonlySet<string>;
@@ -28,7 +28,7 @@ export interface MigrationPlan extends NetworkPlan {
   /** Labels that nodes do not have yet. */
   labels: { node: Node; labels: Record<string, string> }[];
   /**
-   * Services refer to networks, secrets and configs by name, not by id. `host`: the host that has the service's data,
+   * Services refer to networks, secrets and configs by name, not by id. `host` is the host that has the service's data,
    * where the service must stay.
    */
   services: { spec: ServiceSpec; host: string | undefined }[];
@@ -119,7 +119,7 @@ function serviceFor(
 
 const placesOf = (id: string, { places }: DockerSwarm): string[] => (Object.hasOwn(places, id) && places[id]) || [];
 
-/** Replaces node ids by host names: nodes have other ids here, but the same host names. */
+/** Replaces a node id with the host name: nodes have other ids in the new swarm, but the same host names. */
 function byHost(text: string, { nodes }: DockerSwarm): string {
   const constraint = parseConstraint(text);
   const host = constraint.key === 'node.id' && nodes.find(({ ID }) => ID === constraint.value)?.Description?.Hostname;
@@ -127,9 +127,9 @@ function byHost(text: string, { nodes }: DockerSwarm): string {
 }
 
 /**
- * Adds a constraint for the host that has the data of the service, and returns the host. Otherwise the task could start
- * on another host, with an empty volume. After the first start, the managers remember where volumes are, but not where
- * folders are.
+ * Adds a constraint for the host that has the service's data, and returns that host. Otherwise the task could start on
+ * another host, with an empty volume. After the first start, the managers remember where volumes are, but not where
+ * bind-mounted folders are.
  */
 function keptWithData(spec: ServiceSpec, hosts: readonly string[], warnings: string[]): string | undefined {
   const { name, task_template: task } = spec;

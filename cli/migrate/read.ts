@@ -26,7 +26,7 @@ interface Task {
 
 export interface Reading {
   swarm: DockerSwarm;
-  /** The new swarm as it will be: with the same settings, on the same hosts. */
+  /** Describes the future swarm for a dry run of the migration: the same settings, on the same hosts. */
   setup: TrialSetup;
 }
 
@@ -47,7 +47,7 @@ export async function readSwarm(engine: EngineClient): Promise<Reading> {
     engine.get<Task[]>('/tasks', { filters: { 'desired-state': { running: true } } }),
   ]);
   const networks = [...overlays, ...(await predefined(engine, services, overlays))];
-  // Of two nodes with one host name, the last one counts.
+  // Ready nodes are sorted last, since the last of two nodes with the same host name is used.
   const isUp = ({ Status }: ListedNode): number => Number(Status?.State === 'ready');
   const nodes = listed.toSorted((a, b) => isUp(a) - isUp(b));
   const swarm: DockerSwarm = {
@@ -89,7 +89,7 @@ function initOf({ Spec, DefaultAddrPool, SubnetSize, DataPathPort }: Cluster): s
   return options.length > 0 ? ['swarm init', ...options].join(' ') : '';
 }
 
-/** Returns networks such as `host`. Services refer to them by id, but the list does not contain them. */
+/** Returns networks such as `host`. Services refer to them by id, but the list of networks does not contain them. */
 async function predefined(
   engine: EngineClient,
   services: readonly DockerService[],

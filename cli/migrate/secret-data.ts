@@ -1,7 +1,7 @@
 /**
- * Reads the data of secrets of a Docker Swarm. Its API does not show them, but the tasks of a service can read its
- * secrets. So this creates a service with all secrets on the manager whose engine it queries, reads the files, and
- * removes the service.
+ * Reads the data of secrets of a Docker Swarm. Docker's API does not return that data, but the tasks of a service can
+ * read its secrets. So this creates a service with all secrets on the manager whose engine it queries, reads the files,
+ * and removes the service.
  */
 import type { IncomingMessage } from 'node:http';
 import { Writable } from 'node:stream';
@@ -28,16 +28,19 @@ interface Task {
   Status: { State: string; Err?: string; ContainerStatus?: { ContainerID?: string } };
 }
 
-/** Marks the service. If the command was killed, the service may still exist at the next `save`. */
+/**
+ * Marks the temporary service. If the command was killed, that service may still exist at the next `swarm migrate
+ * save`.
+ */
 const LABEL = 'swarm-ts.migrate';
 export const isReader = ({ Spec }: DockerService): boolean => Object.hasOwn(Spec.Labels ?? {}, LABEL);
 
 const FOLDER = '/run/secrets';
 const LOOK_EVERY_MS = 200;
-/** After this time the task ends, in case the service was not removed. */
+/** The task exits after this time, in case the service was not removed. */
 const LASTS_S = 600;
 
-/** Returns the data by id. Throws ENGINE_REFUSED with the reason if the task cannot start. */
+/** Returns the data, keyed by secret id. Throws ENGINE_REFUSED with the reason if the task cannot start. */
 export async function readSecretData(
   engine: EngineClient,
   secrets: readonly DockerPayload[],

@@ -1,8 +1,8 @@
-/** Checks the shape of JSON from a file that users may have edited. Pure. */
+/** Combinators that validate the shape of JSON from a file that users may have edited. */
 
 /**
- * Returns what is wrong with the value at `path`, or undefined if nothing is. It never shows the value, which may be a
- * secret.
+ * Returns what is wrong with the value at `path`, or undefined if it is valid. The message never shows the value, which
+ * may be a secret.
  */
 export type Shape = (value: unknown, path: string) => string | undefined;
 

@@ -1,6 +1,6 @@
 /**
- * Tries `swarm migrate load` while the Docker Swarm still exists. It runs that very command against a manager that
- * exists only in memory (manager/trial.ts). So there is no second list of checks that could fall behind.
+ * A dry run of `swarm migrate load` while the Docker Swarm still exists. It runs the real command against an in-memory
+ * manager (manager/trial.ts), so there is no second list of checks that could get out of date.
  */
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
@@ -18,7 +18,7 @@ export interface Trial {
   report: string;
 }
 
-/** Rejects if the trial cannot take place. */
+/** Rejects if the dry run cannot be started. */
 export async function tryLoad(io: Io, swarm: DockerSwarm, setup: TrialSetup): Promise<Trial> {
   const file = Buffer.from(encodeSwarm({ ...swarm, secrets: swarm.secrets.map(withSomeData) }));
   return withTrialManager(io, setup, async (host) => {
@@ -43,20 +43,23 @@ export async function tryLoad(io: Io, swarm: DockerSwarm, setup: TrialSetup): Pr
   });
 }
 
-/** Users create a secret by hand if its data could not be saved. Its services are tried as if they had done that. */
+/**
+ * If a secret's data could not be saved, the user creates the secret by hand. The dry run assumes that this was done.
+ */
 const withSomeData = (secret: DockerPayload): DockerPayload =>
   secret.Spec.Data === undefined ? { ...secret, Spec: { Name: secret.Spec.Name, Data: 'eA==' } } : secret;
 
-/** `use` gets the address of the control socket. */
+/** Starts an in-memory manager in a child process, and calls `use` with the address of its control socket. */
 export async function withTrialManager<T>(io: Io, setup: TrialSetup, use: (host: string) => Promise<T>): Promise<T> {
   const [program, ...args] = io.trialManager;
-  // Ctrl-C does not reach a detached process. It cleans up and ends when its input does, however this one ends.
+  // Detached, so that Ctrl-C does not reach the child. The child cleans up and exits when its stdin closes, however
+  // this process ends.
   const child = spawn(program, args, { detached: true });
   let errors = '';
   child.stderr.on('data', (data: Buffer) => (errors += data.toString()));
   child.on('error', (error) => (errors += error.message));
   const ended = new Promise((resolve) => child.on('close', resolve));
-  child.stdin.on('error', () => undefined); // if it ends without reading, `errors` has the reason
+  child.stdin.on('error', () => undefined); // if the child exits early, `errors` has the reason
   child.stdin.write(`${JSON.stringify(setup)}\n`);
   try {
     for await (const socket of createInterface({ input: child.stdout })) return await use(`unix://${socket}`);

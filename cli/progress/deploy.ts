@@ -3,7 +3,10 @@ import type { Progress, Report } from '../../stackfiles/deploy/context.js';
 import { linesOf, type Line } from '../../stackfiles/deploy/progress-lines.js';
 import type { App } from '../app.js';
 
-/** Prints the progress of a deploy: its changes on stdout, and the rest on stderr. `isBrief`: only changes, without ids. */
+/**
+ * Returns a function that prints the progress of a deploy: its changes on stdout, and everything else on stderr. With
+ * `isBrief`, omits ids and unchanged objects.
+ */
 export function printProgress({ io, result }: App, { isBrief = false } = {}): Report {
   return (progress) => {
     if (progress.type === 'orphans') result.add({ orphans: progress.services });

@@ -3,12 +3,15 @@ import type { Io } from '../app.js';
 import { asLines, exact, onOneLine } from '../render/visible.js';
 import type { Size } from '../terminal.js';
 
-/** A line that changes as the work goes on, such as a count. A file or a pipe gets only a few of its versions. */
+/**
+ * A line whose text changes as the work progresses, such as a count. Output to a file or a pipe is throttled to a few
+ * of its versions.
+ */
 export interface ChangingLine {
-  /** The same for all its versions. */
+  /** Identifies the line across its versions. */
   key: string;
   text: string;
-  /** This version is a result, and must not be left out. */
+  /** This version is a result, and must not be dropped by the throttling. */
   isFinal?: boolean;
 }
 
@@ -41,7 +44,7 @@ export class TerminalDisplay implements Display {
   }
   show(lines: readonly ProgressLine[]): void {
     const { rows, columns } = this.#size();
-    // a wrapped line would break the count of lines
+    // Truncate, because a wrapped line would break the count of drawn lines.
     const cut = fitting(lines.map(getText), rows).map((line) => [...onOneLine(line)].slice(0, columns - 1).join(''));
     if (cut.length === this.#drawn.length && cut.every((line, i) => line === this.#drawn[i])) return;
     const up = this.#drawn.length > 0 ? `\x1b[${this.#drawn.length}A` : '';
@@ -51,7 +54,7 @@ export class TerminalDisplay implements Display {
   }
 }
 
-/** Keeps the last row for the cursor. */
+/** Reserves the last row for the cursor. */
 function fitting(lines: readonly string[], rows: number): readonly string[] {
   const most = Math.max(1, rows - 1);
   if (lines.length <= most) return lines;
@@ -59,16 +62,16 @@ function fitting(lines: readonly string[], rows: number): readonly string[] {
   return [...first, `… and ${lines.length - first.length} more lines`];
 }
 
-/** Most work is done before a reader of a log wonders whether it hangs. */
+/** Most work finishes before this delay, which is about when the reader of a log would suspect a hang. */
 const FIRST_CHANGE_AFTER: Millis = 10 * SECOND;
 const NEXT_CHANGE_AFTER: Millis = 30 * SECOND;
 
-/** For a file or a pipe: writes only the lines that the previous call did not have, and changing ones now and then. */
+/** For a file or a pipe: writes only the lines that were not in the previous call, and throttles changing lines. */
 export class PlainDisplay implements Display {
   readonly #write: (text: string) => void;
   readonly #clock: Clock;
   #last: ReadonlySet<ProgressLine> = new Set();
-  /** By the keys of changing lines: the version that was written last, and when the next one may be. */
+  /** For each changing line, by key: the text that was written last, and the earliest time for the next write. */
   readonly #changing = new Map<string, { text: string; dueAt: Millis }>();
 
   constructor(write: (text: string) => void, clock: Clock) {
@@ -81,6 +84,7 @@ export class PlainDisplay implements Display {
     this.#last = new Set(lines);
   }
 
+  /** Returns whether this version of the line is due, and if so records it as written. */
   #admit({ key, text, isFinal = false }: ChangingLine): boolean {
     const now = this.#clock.monotonic();
     const last = this.#changing.get(key) ?? { text: '', dueAt: now + FIRST_CHANGE_AFTER };

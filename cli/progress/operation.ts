@@ -1,9 +1,12 @@
-/** The progress of an operation on data: a move, a backup or a restore. */
+/** Renders the progress of an operation on data: a move, a backup or a restore. */
 import { amountOf } from '../../model/volume/operation-words.js';
 import type { Io } from '../app.js';
 import type { ProgressLine } from './display.js';
 
-/** `describe`: says what the operation does, with the given words for its amount. A file or a pipe gets every step. */
+/**
+ * `describe` returns what the operation is doing, and formats the amount done with the function that it is given. A
+ * file or a pipe gets a line for every step, but only occasional updates of the amount.
+ */
 export function renderOperation(
   { terminalSize }: Pick<Io, 'terminalSize'>,
   subject: string,

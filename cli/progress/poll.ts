@@ -1,9 +1,13 @@
-/** Waits by polling. This suits a state that depends on many objects, and a manager that may change during the wait. */
+/**
+ * Waits by polling, which suits a state that depends on many objects, and a connection that may fail over to another
+ * manager during the wait.
+ */
 import { sleep, type Millis } from '../../lib/clock.js';
 import type { App } from '../app.js';
 import type { Display, ProgressLine } from './display.js';
 import { waitingFor } from './waiting.js';
 
+/** 'late' means that the deadline has passed, and 'interrupted' that the user has pressed Ctrl-C. */
 export type PollEnd = 'done' | 'late' | 'interrupted';
 
 export interface PollResult<Line = ProgressLine> {
@@ -13,8 +17,8 @@ export interface PollResult<Line = ProgressLine> {
 }
 
 /**
- * Polls until `look` is done, until Ctrl-C, or until `deadline` (of the monotonic clock). Continues while no manager
- * can answer.
+ * Calls `check` every `pause` milliseconds until it reports `done`, until Ctrl-C, or until `deadline` (on the monotonic
+ * clock). Keeps polling while no manager can respond.
  */
 export async function poll(
   app: App,

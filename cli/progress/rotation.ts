@@ -1,12 +1,12 @@
-/** Shows the progress of a rotation of the root to the user. Pure. */
+/** Pure functions that describe the progress of a root CA rotation. */
 import { rotationProgress } from '../../model/node/root-rotation.js';
 import type { Cluster, Node } from '../../proto/types.js';
 import type { PollResult } from './poll.js';
 
-/** How many nodes are named. A large cluster has hundreds at the beginning. */
+/** Limits the list of pending nodes, which has hundreds of entries at first in a large cluster. */
 const NAMED_MAX = 10;
 
-/** `done`: every node that is up trusts only the new root. */
+/** The result is `done` when every node that is up trusts only the new root. */
 export function rotationLook(cluster: Cluster, nodes: readonly Node[]): PollResult<string> {
   const { digest, uncertified, trustful } = rotationProgress(cluster, nodes);
   const isUnderWay = cluster.root_ca.rotation !== null;

@@ -1,4 +1,7 @@
-/** Shows how far an upload is: in one line on a terminal, and else in a new line now and then. */
+/**
+ * Shows the progress of an upload: on a terminal in one line that is redrawn, and otherwise in a new line every few
+ * seconds.
+ */
 import { SECOND, type Cancel, type Millis } from '../../lib/clock.js';
 import { formatBytes, formatWait } from '../../lib/format.js';
 import type { Io } from '../app.js';
@@ -10,9 +13,9 @@ const CLEAR_LINE = '\r\x1b[K';
 export type UploadIo = Pick<Io, 'err' | 'terminalSize' | 'clock'>;
 
 export interface Upload {
-  /** Such as "2 layers". */
+  /** What is being sent, such as "2 layers". */
   what: string;
-  /** Its bytes before compression. How many are sent is known only at the end. */
+  /** Size in bytes before compression. The compressed size is known only at the end. */
   size: number;
   quiet: boolean;
 }
@@ -28,7 +31,7 @@ export class UploadProgress {
   #done = 0;
   #cancel: Cancel | undefined;
 
-  /** The upload begins now. */
+  /** Starts the clock, so construct this when the upload begins. */
   constructor(io: UploadIo, upload: Upload) {
     this.#io = io;
     this.#upload = upload;
@@ -36,13 +39,13 @@ export class UploadProgress {
     if (!upload.quiet) this.#showLater();
   }
 
-  /** `bytes` have left, which stand for `share` of the size. */
+  /** Records that `bytes` were sent, which correspond to `uncompressedBytes` of the total size. */
   count(bytes: number, share = bytes): void {
     this.#sent += bytes;
     this.#done += share;
   }
 
-  /** Clears the line. Returns what has been sent, in words. */
+  /** Stops the updates and clears the line. Returns a summary of what was sent. */
   end(): string {
     this.#cancel?.();
     if (this.#cancel && this.#io.terminalSize) this.#io.err(CLEAR_LINE);
@@ -57,7 +60,7 @@ export class UploadProgress {
     const { clock, terminalSize } = this.#io;
     this.#cancel = clock.after(terminalSize ? REDRAWN_EVERY : PRINTED_EVERY, () => {
       const line = `Sending ${this.#upload.what}: ${this.#standing()}`;
-      // A line that wraps could not be cleared.
+      // Truncate, because a wrapped line could not be cleared.
       this.#io.err(terminalSize ? CLEAR_LINE + line.slice(0, terminalSize().columns - 1) : `${line}\n`);
       this.#showLater();
     });

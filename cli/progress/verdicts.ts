@@ -1,4 +1,7 @@
-/** Shows the verdicts on services: while a command waits for them, and at its end. */
+/**
+ * Shows the progress and the final result while a command waits for services. A verdict is the convergence state of one
+ * service: its task counts, its errors, and whether it has converged, has failed or is still waiting.
+ */
 import type { Millis } from '../../lib/clock.js';
 import { slotErrors } from '../../model/convergence/converge.js';
 import { hasSucceeded } from '../../model/convergence/judge.js';
@@ -15,7 +18,10 @@ export interface Named {
   verdicts: readonly Verdict[];
 }
 
-/** The usual steps of a task are over before a user wonders what the command waits for. */
+/**
+ * How long a service may make no progress before the view says what it is waiting for. The normal steps of a task take
+ * less time.
+ */
 const PATIENCE: Millis = 10_000;
 
 type Screen = Pick<Io, 'clock' | 'err' | 'terminalSize'>;
@@ -23,7 +29,7 @@ type Screen = Pick<Io, 'clock' | 'err' | 'terminalSize'>;
 interface Options {
   quiet?: boolean | undefined;
   hint: string;
-  /** For a terminal: the names of the services that change. Others get a line only while they lack tasks. */
+  /** On a terminal: the names of the services that change. Other services get a line only while they lack tasks. */
   focus?: ReadonlySet<string>;
 }
 
@@ -31,10 +37,10 @@ export class VerdictView {
   readonly #io: Screen;
   readonly #display: Display;
   readonly #isQuiet: boolean;
-  /** Command that shows the progress after this one has ended. */
+  /** Command with which the user can check the progress after this command has exited. */
   readonly #hint: string;
   readonly #focus: Options['focus'];
-  /** By the names of services: how many tasks are counted, and since when. */
+  /** For each service, by name: the number of running tasks, and when that number last changed. */
   readonly #counts = new Map<string, { running: number; since: Millis }>();
   #shown: ProgressLine[] = [];
 
@@ -46,7 +52,7 @@ export class VerdictView {
     this.#focus = options.focus;
   }
 
-  /** `notes`: lines about the whole wait. */
+  /** `notes` are extra lines about the wait as a whole. */
   show({ names, verdicts: all }: Named, notes: readonly string[] = []): void {
     const verdicts = all.map((verdict, i) => this.#withPatience(names[i] ?? '', verdict));
     const { terminalSize } = this.#io;
@@ -57,7 +63,7 @@ export class VerdictView {
     this.#display.show([...this.#shown, ...notes]);
   }
 
-  /** Leaves out what the service waits for, as long as it makes progress. */
+  /** Omits what the service is waiting for (`awaited`) as long as the service makes progress. */
   #withPatience(name: string, verdict: Verdict): Verdict {
     const { awaited: _, ...rest } = verdict;
     const now = this.#io.clock.monotonic();
@@ -67,7 +73,10 @@ export class VerdictView {
     return now - since < PATIENCE ? rest : verdict;
   }
 
-  /** With a focus, the last progress already says that a service has converged. It lacks the next run of a job. */
+  /**
+   * With a focus, the last progress line already says that a service has converged. Only the next run of a scheduled
+   * job (`outlook`) still needs a message.
+   */
   #isNews(name: string, { outlook }: Verdict): boolean {
     return !this.#focus || (this.#focus.has(name) && outlook !== undefined);
   }
@@ -76,7 +85,7 @@ export class VerdictView {
     this.#display.show([WAITING_FOR[obstacle], ...this.#shown]);
   }
 
-  /** Says that the change continues although the command ends. */
+  /** Tells the user that the change continues although the command exits. */
   leave({ names, verdicts }: Named = { names: [], verdicts: [] }): void {
     this.#io.err(`Operation continuing in background.\nUse \`${this.#hint}\` to check progress.\n`);
     names.forEach((name, i) => {
@@ -84,10 +93,12 @@ export class VerdictView {
     });
   }
 
-  /** Writes how each service has ended, and returns the exit code for that. Those that still wait get no line. */
+  /**
+   * Prints the result of each service, and returns the overall exit code. Services that are still waiting get no line.
+   */
   conclude({ names, verdicts, warnings }: Named & { warnings: readonly string[] }): ExitCode {
     const io = this.#io;
-    // The final message contains the full errors. In a pipe, the progress lines already do.
+    // On a terminal, the final message contains the full errors. In a pipe, the progress lines already contain them.
     if (io.terminalSize) this.show({ names, verdicts: verdicts.map(withoutRepetition) });
     else this.#display.show(this.#shown.map((line) => (typeof line === 'string' ? line : { ...line, isFinal: true })));
     for (const line of warnings) io.err(`Warning: ${line}\n`);

@@ -1,12 +1,16 @@
+/**
+ * Formats verdicts as progress lines and final messages. A verdict is the convergence state of one service: its task
+ * counts, the state of each slot (replica), its errors, and its phase.
+ */
 import { dashed, ellipsis } from '../../lib/human.js';
 import { hasSucceeded } from '../../model/convergence/judge.js';
 import type { Verdict } from '../../model/convergence/observed.js';
 import { hindrances, overall } from '../../model/convergence/words.js';
 import type { ProgressLine } from './display.js';
 
-const BARS_MAX = 20; // as in Docker: more slots are summed up
+const BARS_MAX = 20; // as in Docker: above this, only the total is shown
 const ERROR_WIDTH = 75; // fits a narrow terminal
-const STATE_WIDTH = 9; // "preparing"
+const STATE_WIDTH = 9; // the length of "preparing"
 
 /** Returns the lines for one service, as Docker shows it: the total, then a line for each slot. */
 export function serviceLines(verdict: Verdict): string[] {
@@ -46,7 +50,10 @@ export function summaries(names: readonly string[], verdicts: readonly Verdict[]
   return all.toSorted((a, b) => Number(a.isConverged) - Number(b.isConverged)).flatMap((one) => one.lines);
 }
 
-/** Leaves out services that neither change nor need attention. "new tasks", since the old ones may still serve. */
+/**
+ * Omits services that neither change nor need attention. During an update, the count is labelled "new tasks", since the
+ * old tasks may still be serving.
+ */
 export function focusedLines(
   names: readonly string[],
   verdicts: readonly Verdict[],
@@ -62,7 +69,8 @@ export function focusedLines(
 }
 
 /**
- * For output that is not a terminal. There is no line for each slot, which would be many, but every error is complete.
+ * For output that is not a terminal: omits the lines for each slot, which would be many, but prints every error in
+ * full.
  */
 export function plainLines(name: string, verdict: Verdict): ProgressLine[] {
   const { awaited, pause, phase } = verdict;
@@ -85,8 +93,8 @@ export function withoutRepetition(verdict: Verdict): Verdict {
 }
 
 /**
- * Returns the final message for a verdict: Docker's, if it has one. `written`: errors that the user has already read in
- * full.
+ * Returns the final message for a verdict, in Docker's words where Docker has one. `printedErrors` are errors that the
+ * user has already seen in full.
  */
 export function ending(name: string, verdict: Verdict, written: readonly string[] = []): string {
   switch (verdict.phase) {

@@ -1,6 +1,6 @@
 /**
- * Waits until a node has its new role: a manager that answers, or no manager any more. It polls, which is simple and
- * sufficient: the queried manager may be the one that loses its role, or its leader may change meanwhile.
+ * Waits until a node has its new role: until it is a reachable manager, or no longer a manager. Polling is simple and
+ * sufficient here: the queried manager may be the one that loses its role, or the leader may change during the wait.
  */
 import { hasCode } from '../../lib/errors.js';
 import type { Node, NodeRole } from '../../proto/types.js';
@@ -9,10 +9,13 @@ import { unary } from '../call.js';
 import { PlainDisplay } from './display.js';
 import { poll, type PollEnd } from './poll.js';
 
-/** A new manager first receives the whole state. With a few megabytes, that takes seconds. */
+/** A new manager must first receive the whole state, which takes seconds for a few megabytes. */
 const ROLE_WAIT_MS = 60_000;
 
-/** Shows what the node waits for. `ref`: the name that the user gave. Throws errors that a retry does not fix. */
+/**
+ * Shows which step the node is waiting for. `ref` is the name that the user gave. Throws errors that a retry would not
+ * fix.
+ */
 export function waitForRole(app: App, ref: string, id: string, role: NodeRole): Promise<PollEnd> {
   const look = async () => {
     const what = await whatIsLeft(app, id, role);
@@ -22,13 +25,14 @@ export function waitForRole(app: App, ref: string, id: string, role: NodeRole): 
   return poll(app, display, look, { deadline: app.io.clock.monotonic() + ROLE_WAIT_MS, pause: 200 });
 }
 
-/** Returns undefined if nothing is left. */
+/** Returns undefined once the role change is complete. */
 async function whatIsLeft(app: App, id: string, role: NodeRole): Promise<string | undefined> {
   try {
     return stageOf(await app.cluster.getNode({ ref: id }), role);
   } catch (error) {
     if (role === 'worker' && (hasCode(error, 'NOT_A_MANAGER') || hasCode(error, 'MANAGER_EXPELLED'))) {
-      // When this host is demoted, its manager stops answering. Its daemon knows the rest.
+      // If the connected node itself is demoted, its manager stops responding. Its daemon still reports the node's
+      // role.
       const here = await unary(app.local, 'GetStatus', {});
       if (here.node_id === id) return here.role === 'worker' ? undefined : 'waiting for its new certificate';
     }
@@ -36,7 +40,9 @@ async function whatIsLeft(app: App, id: string, role: NodeRole): Promise<string 
   }
 }
 
-/** Returns the step that a node with this wanted role still waits for, or undefined if there is none. Pure. */
+/**
+ * Returns the step that a node with the desired `role` is still waiting for, or undefined if the change is complete.
+ */
 export function stageOf({ manager_status, certificate, status }: Node, role: NodeRole): string | undefined {
   if (role === 'worker') return manager_status ? 'waiting until the other managers have removed it' : undefined;
   if (manager_status?.leader || manager_status?.reachability === 'reachable') return undefined;

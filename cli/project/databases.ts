@@ -1,6 +1,6 @@
-/** Recognizes the files of databases, which a deploy never sends into a volume. Pure. */
+/** Recognizes database files, which a deploy never copies from a project into a volume. No I/O. */
 
-/** By the names in a data folder. */
+/** Databases that are recognized by a file name in their data folder. */
 const FOLDERS: readonly [name: string, file: RegExp][] = [
   ['PostgreSQL', /^PG_VERSION$/],
   ['MySQL or MariaDB', /^(ibdata1|mysql\.ibd|aria_log_control)$/],
@@ -10,7 +10,7 @@ const FOLDERS: readonly [name: string, file: RegExp][] = [
   ['Elasticsearch', /^node\.lock$/],
 ];
 
-/** By the first bytes of a file. */
+/** Databases that are recognized by the first bytes of a file. */
 const FILES: readonly [name: string, offset: number, magic: Buffer][] = [
   ['SQLite', 0, Buffer.from('SQLite format 3\0')],
   ['Bolt', 16, Buffer.from([0xed, 0xda, 0x0c, 0xed])],
@@ -25,6 +25,6 @@ export const databaseInFolder = (names: readonly string[]): string | undefined =
 export const databaseInFile = (head: Buffer): string | undefined =>
   described(FILES.find(([, offset, magic]) => head.subarray(offset, offset + magic.length).equals(magic))?.[0]);
 
-/** SQLite would apply such a file to any database of that name. */
+/** Whether the file is the journal of a sibling file. SQLite would apply a journal to any database of that name. */
 export const isJournal = (name: string, beside: readonly string[]): boolean =>
   beside.includes(/^(.+)-(wal|shm|journal)$/.exec(name)?.[1] ?? '');

@@ -1,4 +1,4 @@
-/** What `.swarmignore` and git say about the paths of a project. All paths are absolute. */
+/** Applies `.swarmignore` and git's ignore rules to the paths of a project. All paths are absolute. */
 import ignore, { type Ignore } from 'ignore';
 import { existsSync, lstatSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
@@ -6,7 +6,7 @@ import { trySystemCall } from '../../lib/system-errors.js';
 import { below } from '../../stackfiles/project-files/paths.js';
 import type { Io } from '../app.js';
 
-/** They change without an edit, and each change would restart tasks. */
+/** These files change without an edit by the user, and each change would restart tasks. */
 const ALWAYS_IGNORED = ['.git', '.DS_Store'];
 
 export class IgnoreRules {
@@ -24,16 +24,20 @@ export class IgnoreRules {
       .add(ALWAYS_IGNORED)
       .add(existsSync(file) ? io.readFile(file) : '');
     this.#top = upFrom(folder).find((each) => existsSync(join(each, '.git'))) ?? folder;
-    // A project that its repository ignores as a whole, as one of dotfiles does, is no part of it.
+    // If the repository ignores the whole project, as a dotfiles repository does, the project is not part of that
+    // repository.
     if (this.#ignoredAt(folder, true) !== undefined) this.#top = folder;
     this.#ignoredFolders.clear();
   }
 
-  /** Whether `.swarmignore` leaves it out. */
+  /** Whether `.swarmignore` excludes the path. */
   isLeftOut(path: string, isFolder: boolean): boolean {
     return this.#test(path, isFolder).ignored;
   }
-  /** Whether `.swarmignore` names it with "!", or the ignored folder that it is in. Then every checkout speaks for it. */
+  /**
+   * Whether `.swarmignore` explicitly includes, with "!", the path or the git-ignored folder that contains it. Such a
+   * path is then handled like a file that git tracks.
+   */
   isIncluded(path: string, isFolder: boolean): boolean {
     const names = upFrom(path, this.#ignoredAt(path, isFolder) ?? path);
     return names.some((each) => this.#test(each, isFolder || each !== path).unignored);
@@ -42,12 +46,15 @@ export class IgnoreRules {
     return this.#ignoredAt(path, isFolder) !== undefined;
   }
 
-  /** Patterns begin at the project's folder. A path outside it is matched without its leading "../". */
+  /** Patterns are relative to the project's folder. A path outside that folder is matched without its leading "../". */
   #test(absolute: string, isFolder: boolean): ReturnType<Ignore['test']> {
     return tested(this.#own, relative(this.#folder, absolute).replace(/^(\.\.(\/|$))+/, ''), isFolder);
   }
 
-  /** Returns the outermost path at or above `path` that git ignores. The nearest file with a matching rule decides. */
+  /**
+   * Returns the outermost path at or above `path` that git ignores. The nearest `.gitignore` with a matching rule
+   * decides.
+   */
   #ignoredAt(path: string, isFolder: boolean): string | undefined {
     if (!below(this.#top, path)) return undefined;
     const parent = dirname(path);
@@ -60,7 +67,7 @@ export class IgnoreRules {
     }
     return undefined;
   }
-  /** Like git, it reads bytes as they are, and skips a file that it cannot read. */
+  /** Like git, reads rule files without converting their encoding, and skips a file that cannot be read. */
   #gitRules(folder: string): Ignore {
     const textOf = (name: string): string =>
       trySystemCall(

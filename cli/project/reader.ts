@@ -1,4 +1,7 @@
-/** Reads the mounted files and folders of a project from this machine. Never: follows a link within a mounted folder. */
+/**
+ * Reads the files and folders of a project that a stack file mounts, so that a deploy can send them to the cluster.
+ * Database files in writable mounts ("local data") are left out. Never: follows a symlink within a mounted folder.
+ */
 import { createHash } from 'node:crypto';
 import {
   closeSync,
@@ -58,7 +61,10 @@ export function projectReader(io: Pick<Io, 'readFile'>, folder: string): Project
   };
 }
 
-/** Returns undefined if the path does not exist. Whoever can add a link to a repository must not get any file of this machine. */
+/**
+ * Returns undefined if the path does not exist. Throws if a symlink leads out of the project: whoever can add a symlink
+ * to a repository must not gain access to other files of this machine.
+ */
 function realPath(folder: string, path: string): string | undefined {
   try {
     const [top, real] = [realpathSync(folder), realpathSync(resolve(folder, path))];
@@ -81,7 +87,9 @@ interface ScanOptions {
   rules: IgnoreRules;
 }
 
-/** An entry whose content is not read yet. `from`: undefined for a file that is sent empty. */
+/**
+ * An entry whose content has not been read yet. `from` is the file to read, or undefined for a file that is sent empty.
+ */
 type Listed = Exclude<Entry, FileEntry> | { kind: 'file'; mode: number; from: string | undefined };
 
 class Scan implements Listing {
@@ -149,7 +157,7 @@ class Scan implements Listing {
   #add(inner: string, real: string, stats: Stats): void {
     const isMountPoint = this.#options.without.includes(inner);
     if (isMountPoint) {
-      // Its mode is not that of this machine, where a container may have changed it.
+      // A mount point gets a fixed mode, since a container may have changed the mode on this machine.
       this.#entries.set(
         inner,
         stats.isFile() ? { kind: 'file', mode: 0o644, from: undefined } : { kind: 'folder', mode: 0o755 },
@@ -179,7 +187,7 @@ class Scan implements Listing {
     this.#entries.set(inner, { kind: 'folder', mode: mode & FOLDER_MODE_MASK });
     const all = this.#explained(inner, () => readdirSync(real).sort());
     for (const name of all) {
-      // Past the limit, the search for a database continues, but not for ever.
+      // The scan continues past the size limit to look for a database, but stops at five times the limit.
       if (this.#entries.size > 5 * limits.fileset_entries_max) return;
       const child = childOf(inner, name);
       if (name.includes('\uFFFD') && !existsSync(join(real, name)))

@@ -1,9 +1,12 @@
 import { Transform, type TransformCallback } from 'node:stream';
 
-/** Enough for an error message. */
+/** How much of the skipped output is kept: enough for an error message. */
 const KEPT_BYTES = 4096;
 
-/** Passes on what follows a mark in a stream, and emits "mark" there. A login may print anything before it. */
+/**
+ * Drops the bytes of a stream up to a marker, emits "mark" there, and passes on the rest. This removes whatever an ssh
+ * login prints before a script's output.
+ */
 export class AfterMark extends Transform {
   readonly #mark: string;
   #before = Buffer.alloc(0);
@@ -14,7 +17,7 @@ export class AfterMark extends Transform {
     this.#mark = mark;
   }
 
-  /** The end of what came before the mark. */
+  /** The last part of the output before the marker. */
   get before(): string {
     return this.#before.toString();
   }

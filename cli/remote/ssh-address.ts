@@ -1,20 +1,23 @@
 /** Addresses of the form ssh://[user@]host[:port][/path of the control socket]. */
 import { swarmError } from '../../lib/errors.js';
 
-/** What is missing here comes from the user's configuration of ssh. */
+/** Missing fields come from the user's ssh configuration. */
 export interface SshAddress {
-  /** As the user wrote it. */
+  /** The address as the user wrote it. */
   text: string;
-  /** A name, an IP address, or an alias from the configuration of ssh. */
+  /** A host name, an IP address, or an alias from the ssh configuration. */
   host: string;
   user?: string;
   port?: number;
-  /** Path of swarmd's control socket on the host, if it is not the usual one. */
+  /** Path of swarmd's control socket on the host, if it is not the default. */
   socket?: string;
 }
 
 const FORM = /^ssh:\/\/(?:([^/]*)@)?(?:\[([^\]]*)\]|([^/:]*))(?::([^/]*))?(\/.*)?$/;
-/** ssh would take a leading dash for an option, and may pass these words to a shell, as for a ProxyCommand. */
+/**
+ * These patterns are strict, since ssh would take a leading dash for an option, and may pass the user and host to a
+ * shell, as for a ProxyCommand.
+ */
 const USER = /^[\p{L}\d_][\p{L}\d_.@+-]*$/u;
 const HOST = /^[\p{L}\d_:][\p{L}\d_.:%+-]*$/u;
 const PORT_MAX = 65_535;

@@ -1,6 +1,7 @@
 /**
- * One login to a host, which all sessions of a command share (ControlMaster in ssh_config(5)). So ssh asks for a
- * password or a key only once. The user's own ssh and its configuration decide which host keys are trusted.
+ * One ssh connection to a host, which all sessions of a command share (ControlMaster in ssh_config(5)), so that ssh
+ * prompts for a password or passphrase only once. The user's own ssh and its configuration decide which host keys are
+ * trusted.
  */
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
@@ -13,32 +14,38 @@ import { destinationOf, type SshAddress } from './ssh-address.js';
 
 const FOLDER = 'swarm-ssh-';
 const SOCKET = 'login';
-/** macOS has 104 bytes for the path of a socket, with a final zero. ssh first binds a name that is 17 bytes longer. */
+/**
+ * macOS has 104 bytes for the path of a socket, including the final zero byte. ssh first binds a name that is 17 bytes
+ * longer.
+ */
 const SOCKET_PATH_MAX = 104 - 1 - 17;
 
 const asOptions = (settings: readonly string[]): string[] => settings.flatMap((setting) => ['-o', setting]);
 
-/** For a host that does not answer. A user with a slow proxy can configure another limit. */
+/** The default for a host that does not respond. A user with a slow proxy can configure another timeout. */
 const CONNECT_TIMEOUT = 'ConnectTimeout=5';
-/** A host that falls silent is given up after about 10 s. */
+/** The connection to a host that stops responding is closed after about 10 s. */
 const COMMON = asOptions([
   'ServerAliveInterval=2',
   'ServerAliveCountMax=4',
-  // The user's settings for work at a terminal would be in the way.
+  // Overrides the user's settings for interactive sessions, which would interfere.
   'RemoteCommand=none',
   'RequestTTY=no',
   'ClearAllForwardings=yes',
   'ControlPersist=no',
 ]);
-/** ssh runs the local command once it has logged in and accepts sessions. */
+/** ssh runs LocalCommand once it has logged in and accepts sessions, so the output of `echo` signals readiness. */
 const OF_LOGIN = ['-N', ...asOptions(['ControlMaster=yes', 'PermitLocalCommand=yes', 'LocalCommand=echo'])];
 const NO_QUESTIONS = asOptions(['BatchMode=yes']);
-/** If the server allows no more sessions for one login, ssh logs in again. It cannot ask the user then. */
+/**
+ * If the server allows no more sessions on one connection, ssh opens another connection. It cannot prompt the user
+ * then.
+ */
 const OF_SESSION = [...asOptions([CONNECT_TIMEOUT, 'ControlMaster=no', 'PermitLocalCommand=no']), ...NO_QUESTIONS];
 
 /**
- * Runs ssh until stdin ends, so that nothing is left even if this process is killed. ssh keeps the terminal for its
- * questions, but ignores Ctrl-C, because commands may need the connection to clean up.
+ * Runs ssh until stdin closes, so that nothing is left behind even if this process is killed. ssh keeps the terminal
+ * for its prompts, but ignores Ctrl-C, because commands may need the connection to clean up.
  */
 const WRAPPER = `folder=$1; shift
 exec 3<&0
@@ -52,7 +59,9 @@ kill $! 2>/dev/null
 rm -rf "$folder"
 exit $code`;
 
-/** Returns the folder for temporary files, unless a socket in it would have too long a path, or one that ssh expands. */
+/**
+ * Returns $TMPDIR. Falls back to /tmp if a socket's path there would be too long, or has characters that ssh expands.
+ */
 export function folderForSockets({ TMPDIR: folder = '' }: Env): string {
   const longest = join(folder, `${FOLDER}XXXXXX`, SOCKET);
   return /^\/[\w./+-]*$/.test(folder) && longest.length <= SOCKET_PATH_MAX ? folder : '/tmp';
@@ -75,11 +84,11 @@ export class SshLogin {
     const options = [...OF_LOGIN, ...(mayAsk ? [] : NO_QUESTIONS)];
     const wrapper = spawn('/bin/sh', ['-c', WRAPPER, 'sh', folder, ...this.#arguments(options)], { env });
     this.#wrapper = wrapper;
-    wrapper.stdin.on('error', () => undefined); // the exit code tells more
+    wrapper.stdin.on('error', () => undefined); // the exit code is more informative
     wrapper.stderr.setEncoding('utf8').on('data', (text: string) => (this.#said += text));
     this.ready = new Promise((resolve, reject) => {
       wrapper.stdout.once('data', () => {
-        this.#said = ''; // a banner explains no later error
+        this.#said = ''; // a login banner is not part of later errors
         resolve();
       });
       wrapper.once('error', reject).once('close', (code) => reject(this.#failure(code)));
@@ -94,7 +103,7 @@ export class SshLogin {
     return plainLines(this.#said);
   }
 
-  /** Starts a command line in the user's shell on the host. Signals of the terminal do not reach it. */
+  /** Starts a command line in the user's shell on the host. The terminal's signals do not reach the session. */
   session(command: string): ChildProcessWithoutNullStreams {
     return spawn('ssh', [...this.#arguments(OF_SESSION), command], { env: this.#env, detached: true });
   }
@@ -116,5 +125,5 @@ export class SshLogin {
   }
 }
 
-/** ssh ends its lines with a carriage return too. */
+/** ssh ends its lines with CRLF. */
 export const plainLines = (text: string): string => text.replaceAll('\r', '').trim();

@@ -1,6 +1,6 @@
 /**
- * A local socket of another host, as the input and output of a script there. The script needs only a Node.js, so it works
- * with every version of swarm-ts, and with servers that forbid ssh to forward ports.
+ * Connects to a Unix socket on another host, through the stdin and stdout of a relay script there. The script needs
+ * only a Node.js, so it works with every version of swarm-ts, and with ssh servers that forbid port forwarding.
  */
 import { Duplex, type Readable } from 'node:stream';
 import { swarmError } from '../../lib/errors.js';
@@ -13,8 +13,9 @@ import { plainLines } from './ssh-login.js';
 const CONNECTED = 'connected';
 
 /**
- * Prints CONNECTED and then copies both ways, or else prints the code of the error. Arguments: as for `SshHost.open`. It
- * uses sudo only for a socket that is closed to the user. A new host needs no Node.js that works.
+ * Prints CONNECTED_MARKER and then copies in both directions, or else prints the error's code. Its arguments are socket
+ * paths, of which it takes the first whose folder exists. It uses sudo only for a socket that the user may not open. A
+ * new host, which has no such folder, needs no working Node.js.
  */
 export const RELAY = `for socket; do [ -d "\${socket%/*}" ] && break; done
 ${FIND_RUNTIME}
@@ -31,7 +32,7 @@ socket.once("error", refuse).once("connect", () => {
   process.stdin.pipe(socket).pipe(process.stdout);
 });' "$socket"`;
 
-/** Resolves when RELAY has connected. Throws as `SshHost.open` does. */
+/** Resolves when the relay script has connected. Throws as `SshHost.open` does. */
 export function socketOf(relay: Script, host: string): Promise<Duplex> {
   const data = relay.stdout.pipe(new AfterMark(CONNECTED));
   let said = '';
@@ -47,7 +48,7 @@ export function socketOf(relay: Script, host: string): Promise<Duplex> {
   });
 }
 
-/** Has what clients of HTTP use of a net.Socket. */
+/** Implements the parts of net.Socket that HTTP clients use. */
 class RelaySocket extends Duplex {
   bytesRead = 0;
   readonly #relay: Script;
@@ -61,7 +62,7 @@ class RelaySocket extends Duplex {
       this.bytesRead += chunk.length;
       if (!this.push(chunk)) data.pause();
     });
-    // Only the exit code tells the end of the data from a connection that broke.
+    // Only the exit code distinguishes the end of the data from a broken connection.
     data.once('end', () => {
       relay.ended.then(
         () => this.push(null),
@@ -70,7 +71,9 @@ class RelaySocket extends Duplex {
     });
   }
 
-  /** ssh notices a silent host by itself, and the owner of the `SshHost` closes what is left. */
+  /**
+   * No-ops: ssh detects an unresponsive host by itself, and the owner of the `SshHost` closes any remaining sessions.
+   */
   readonly setTimeout = (): this => this;
   readonly setKeepAlive = (): this => this;
   readonly setNoDelay = (): this => this;

@@ -29,8 +29,8 @@ export interface ScriptResult {
 const SSH_ERROR = 255;
 const MARK = 'swarm-ts: the script begins';
 /**
- * Reads a script from the first line of stdin, and runs it. So the user's shell, which may be fish or csh, has nothing
- * to interpret, and no list of processes shows the script or its arguments.
+ * Reads a script from the first line of stdin, and runs it. That way the user's shell, which may be fish or csh, has
+ * nothing to interpret, and the process list shows neither the script nor its arguments.
  */
 const READER = `exec sh -c 'IFS= read -r script && eval "$(printf %b "$script")"'`;
 
@@ -42,8 +42,8 @@ function lineFor(script: string, args: readonly string[]): string {
 }
 
 /**
- * A host that ssh reaches. The first use logs in, and so does the first use after the connection broke. All methods
- * throw SSH_MISSING, SSH_FAILED, SSH_NO_SHELL and SSH_BROKEN. Callers must `close()` it.
+ * A host that is reached through ssh. It logs in on first use, and again after the connection broke. All methods throw
+ * SSH_MISSING, SSH_FAILED, SSH_NO_SHELL and SSH_BROKEN. Callers must `close()` it.
  */
 export class SshHost {
   readonly address: SshAddress;
@@ -53,14 +53,17 @@ export class SshHost {
   #login: SshLogin | undefined;
   #isClosed = false;
 
-  /** `env`: the environment of ssh, with the PATH in which to find it. `mayAsk`: for passwords and the like. */
+  /**
+   * `env` is the environment for ssh, including the PATH in which to find it. `mayAsk` allows ssh to prompt, as for a
+   * password.
+   */
   constructor(address: SshAddress, env: Env, { mayAsk = true } = {}) {
     this.#mayAsk = mayAsk;
     this.address = address;
     this.#env = env;
   }
 
-  /** Runs a script for sh to its end, and collects its output. The caller judges the exit code. */
+  /** Runs an sh script to completion, and collects its output. A non-zero exit code is returned, not thrown. */
   async run(script: string, { args, input = '' }: RunOptions = {}): Promise<ScriptResult> {
     const running = await this.start(script, args);
     const unreadable = new Promise<never>((_, reject) => {
@@ -76,13 +79,13 @@ export class SshHost {
     }
   }
 
-  /** Starts a script for sh. Resolves when it runs. */
+  /** Starts an sh script. Resolves when the script is running. */
   async start(script: string, args: readonly string[] = []): Promise<Script> {
     const login = await this.#loggedIn();
     const host = this.address.text;
     const session = login.session(READER);
     this.#sessions.add(session);
-    session.stdin.on('error', () => undefined); // a script may end without reading; its exit code counts
+    session.stdin.on('error', () => undefined); // a script may exit without reading stdin
     session.stdin.write(lineFor(script, args));
     const stdout = session.stdout.pipe(new AfterMark(`${MARK}\n`));
     const stderr = session.stderr.pipe(new AfterMark(`${MARK}\n`));
@@ -104,8 +107,8 @@ export class SshHost {
   }
 
   /**
-   * Connects to a local socket of the host: of several, the first whose folder exists. Also throws SSH_NO_NODE, or the
-   * error of the connection as Node.js reports it, with a `code` such as ENOENT or EACCES.
+   * Connects to a Unix socket on the host: the first of `paths` whose folder exists. Also throws SSH_NO_NODE, or the
+   * connection's error as Node.js reports it, with a `code` such as ENOENT or EACCES.
    */
   async open(...paths: string[]): Promise<Duplex> {
     return socketOf(await this.start(RELAY, paths), this.address.text);

@@ -15,9 +15,9 @@ import type { SshHost } from './ssh.js';
 import { swarmThere } from './swarm-there.js';
 
 /**
- * Like `ensureDaemon`. Paths in the options are those of that host. Tokens and keys go through the control socket
- * afterwards, so they are in no command line there. Throws NOT_STARTED_THERE, and the errors of `prepare` and
- * `swarmThere`.
+ * Starts swarmd on the remote host unless it runs already, and first installs swarm-ts if needed. Paths in the options
+ * are paths on that host. Tokens and keys go through the control socket afterwards, so they appear in no command line
+ * there. Throws NOT_STARTED_THERE, and the errors of `prepareHosts` and `runRemoteSwarm`.
  */
 export async function ensureDaemonThere(app: App, ssh: SshHost, options: DaemonOptions, yes: boolean): Promise<void> {
   const { io } = app;
@@ -34,7 +34,7 @@ export async function ensureDaemonThere(app: App, ssh: SshHost, options: DaemonO
     throw swarmError('NOT_STARTED_THERE', { host: ssh.address.text });
 }
 
-/** Gives a host what a node needs. swarm-ts comes last, so that the next run goes on after one that was broken off. */
+/** Installs what a node needs. swarm-ts comes last, so that a run after an interrupted one repeats the setup. */
 async function setUp(app: App, ssh: SshHost, hasOwnEngine: boolean, yes: boolean): Promise<void> {
   const host = hostOver(ssh, kitOf(app.io));
   const { archive } = await ownPackage(app.io);

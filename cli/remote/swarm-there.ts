@@ -1,4 +1,4 @@
-/** Runs the `swarm` of another host, for work that only a program on that host can do. */
+/** Runs the `swarm` command of another host, for work that only a program on that host can do. */
 import { finished } from 'node:stream/promises';
 import { swarmError } from '../../lib/errors.js';
 import type { Io } from '../app.js';
@@ -9,8 +9,8 @@ import type { SshHost } from './ssh.js';
 const NO_SUCH_COMMAND = 126;
 
 /**
- * `--host` keeps the contexts and variables of that account from leading elsewhere. sudo replaces the PATH, in which
- * the user's Node.js may be.
+ * `--host` overrides the remote account's contexts and variables, which might select another daemon. PATH is passed on,
+ * since sudo resets it, and it may contain the user's Node.js.
  */
 const SCRIPT = `command -v swarm >/dev/null || exit ${NO_SUCH_PROGRAM}
 socket=$1; shift
@@ -20,7 +20,7 @@ swarm help "$1" >/dev/null 2>&1 || exit ${NO_SUCH_COMMAND}
 exec swarm --host "$socket" "$@"`;
 
 /**
- * Runs `swarm WORDS` for the daemon at `socket`, and shows its output. The words show in the host's list of processes,
+ * Runs `swarm ARGS` for the daemon at `socket`, and prints its output. The arguments appear in the host's process list,
  * so they must contain no secret. Throws NOT_INSTALLED_THERE, TOO_OLD_THERE, and the errors of `SshHost`.
  */
 export async function swarmThere(io: Io, ssh: SshHost, socket: string, words: readonly string[]): Promise<ExitCode> {

@@ -1,7 +1,7 @@
-/** Tells users about automatic updates that do not happen. Nobody watches them, so lists of services show this. */
+/** Reports automatic image updates that fail. Nobody watches those updates, so lists of services show the failures. */
 import type { Service } from '../../proto/types.js';
 
-/** Returns a line for each service whose last check has failed, unless it is repeated soon. */
+/** Returns a line for each service whose last check for a new image has failed, unless a retry is scheduled. */
 export function autoUpdateProblems(services: readonly Service[]): string[] {
   return services.flatMap(({ spec, auto_update_status: status }) =>
     status?.schedule === spec.auto_update && status.problem !== '' && status.retry_at === ''

@@ -1,7 +1,8 @@
+/** Messages about backups of the managers' state, and about restoring or rebuilding a cluster. */
 import { counted } from '../../lib/format.js';
 import type { Backup } from '../../proto/backup-file.js';
 
-/** Describes a backup for people. `more`: further lines. The digest has its own line, for scripts. */
+/** Describes a backup for the user. The digest has its own line, for scripts. */
 export function describeBackup({ facts, digest }: Backup, written: string, more = ''): string {
   const { cluster, created, index, version, contents } = facts;
   const counts = [
@@ -20,7 +21,10 @@ export function describeBackup({ facts, digest }: Backup, written: string, more 
   );
 }
 
-/** Returns the line that says whether a restore needs an unlock key. `isOpened`: the user gave one, and it fits. */
+/**
+ * Returns the line that says whether a restore needs an unlock key. `isUnlocked` is true if the user gave a key that
+ * opens the backup.
+ */
 export function sealLine({ facts }: Backup, isOpened: boolean): string {
   const sealed = isOpened
     ? 'yes. This unlock key opens it.'
@@ -35,7 +39,8 @@ export function secrecyOf({ facts }: Backup): string {
 }
 
 /**
- * Returns what `restore` and `--force-new-cluster` say about the other managers. `total`: how many the old cluster had.
+ * Returns what `restore` and `--force-new-cluster` say about the other managers. `total` is the number of managers in
+ * the old cluster.
  */
 export function formerManagers(names: readonly string[], total: number): string {
   if (names.length === 0) return '';
@@ -47,8 +52,8 @@ export function formerManagers(names: readonly string[], total: number): string 
 }
 
 /**
- * Returns what `restore` says about them. Their number may have changed since the backup, and so may the number that
- * continues the old cluster.
+ * Returns what `restore` says about the other managers. Their number may have changed since the backup, and with it the
+ * quorum that can continue the old cluster.
  */
 export function formerManagersOfBackup(names: readonly string[], total: number): string {
   return (
@@ -59,12 +64,13 @@ export function formerManagersOfBackup(names: readonly string[], total: number):
 }
 
 /**
- * Removes the old cluster from a manager, but keeps the node: it becomes a worker, and keeps its containers. Without
- * the rest of the state folder it would not be a node any more, and its containers would run beside their replacements.
+ * Removes the old cluster's state from a manager, but keeps the node, which becomes a worker and keeps its containers.
+ * If the whole state folder were removed, the host would no longer be a node, and its containers would run alongside
+ * their replacements.
  */
 const FORGET = '"rm -r /var/lib/swarm/raft"';
 
-/** `majority`: how many old managers can continue the old cluster without the others. */
+/** `majority` is the number of old managers that can continue the old cluster without the others. */
 function comeback(names: readonly string[], majority: number): string {
   if (names.length < majority) return 'If one of them comes back, it becomes a worker.\n';
   const isOne = majority === 1;

@@ -71,7 +71,7 @@ function mountLines(mount: ContainerSpec['mounts'][number]): string[] {
   ];
 }
 
-/** Returns the settings that reach beyond the container, which a reader should notice. */
+/** Returns the settings that give the container access to its host, which a reader should notice. */
 function beyondLines(container: ContainerSpec): string[] {
   const modes = {
     PID: container.pid_mode,
@@ -95,7 +95,7 @@ function beyondLines(container: ContainerSpec): string[] {
   ];
 }
 
-/** The lines of the health check. Docker puts them last. */
+/** Separate from the other container lines, since Docker prints the health check last. */
 export function healthLines(health: HealthConfig | null): string[] {
   if (!health) return [];
   return [

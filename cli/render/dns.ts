@@ -1,4 +1,7 @@
-/** Zones of DNS and their names for people. */
+/**
+ * Renders the DNS zones that the swarm manages, and their names. A name is "kept" if the swarm keeps its records
+ * pointing at the nodes that serve routes.
+ */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { formatWait } from '../../lib/format.js';
 import { groupBy } from '../../lib/group-by.js';
@@ -22,7 +25,7 @@ const ADVISED_MAX = 10;
 export const nameRows = (zones: readonly DnsZone[]): Row[] =>
   zones.flatMap((zone) => zone.status.names.map((name) => ({ ...name, zone })));
 
-/** While the provider fails, nobody knows what it serves. */
+/** While calls to the DNS provider fail, it is unknown which records the provider serves. */
 const stateOf = ({ state, zone }: Row): string => (state === 'kept' && zone.status.failure ? 'unknown' : state);
 
 const addressesOf = (row: Row): string =>
@@ -38,7 +41,7 @@ export const nameColumns: Column<Row>[] = [
   { key: 'Provider', header: 'PROVIDER', value: ({ zone }) => zone.spec.access.provider, extra: true },
 ];
 
-/** Returns each zone's settings, and a line for each thing that needs a look. */
+/** Returns each zone's settings, and a line for each problem that needs attention. */
 export function zoneNotes({ zones, nodes }: AnswerOf<'listDnsZones'>, now: Millis): string[] {
   const advice = nameRows(zones).map(nameAdvice).filter(Boolean);
   const used = zones.filter(({ status }) => status.addresses.length > 0);

@@ -12,9 +12,9 @@ export interface Column<Row> {
   key: string;
   header: string;
   value: (row: Row) => string | number | boolean;
-  /** The text in the table, if it shows more than the field. */
+  /** The text in the default table, if it differs from the field's value. */
   cell?: (row: Row) => string;
-  /** Only for --format. */
+  /** If true, the column is only available to --format, and is not in the default table. */
   extra?: boolean;
 }
 
@@ -26,7 +26,7 @@ export interface ListFormat {
 }
 
 /**
- * Returns a list as `ls` and `ps` print it: a table, JSON lines, or a template filled in for each row. `labelsOf`:
+ * Returns a list as `ls` and `ps` print it: a table, JSON lines, or a template filled in for each row. `getLabels`
  * returns the labels for `{{.Label "key"}}`, for lists that support it.
  */
 export function renderList<Row>(

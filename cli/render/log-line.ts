@@ -11,17 +11,17 @@ export interface LogFormat {
   trunc: boolean;
 }
 
-/** Where a line comes from. Without `task`, only its id is known. */
+/** The task that wrote a line. If `task` is undefined, only the task's id is known. */
 export interface LineOrigin {
   id: string;
   task: Pick<Task, 'service_name' | 'slot' | 'node_id'> | undefined;
   node: string;
 }
 
-/** Returns what stands before the text of a line, ready for a terminal. */
+/** Returns the prefix of a log line, escaped for a terminal. */
 export type Marker = (origin: LineOrigin) => string;
 
-/** As in Docker, each line is marked with its task, and keeps its colours. */
+/** As in Docker, each line is prefixed with its task, and keeps its colours. */
 export function renderLogLine(line: LogLine, origin: LineOrigin, marker: Marker, format: LogFormat): Buffer {
   const time = format.timestamps ? onOneLine(`${line.timestamp} `) : '';
   return Buffer.concat([Buffer.from(time + (format.raw ? '' : marker(origin))), line.data, Buffer.from('\n')]);
@@ -32,7 +32,7 @@ export function logLineJson({ timestamp, stream, data }: LogLine, { id, task, no
   return Buffer.from(`${JSON.stringify({ Time: timestamp, ...origin, Stream: stream, Text: data.toString() })}\n`);
 }
 
-/** Docker's marks, such as "web.2.q1w2e3r4t5y6@host-3    | ". They are aligned for slots up to `slotMax`. */
+/** Docker's prefixes, such as "web.2.q1w2e3r4t5y6@host-3    | ". They are aligned for slots up to `slotMax`. */
 export function serviceMarker(slotMax: number, format: LogFormat): Marker {
   return (origin) => {
     const padding = Math.max(0, String(slotMax).length - String(origin.task?.slot ?? 0).length);
@@ -44,8 +44,8 @@ export function serviceMarker(slotMax: number, format: LogFormat): Marker {
 const COLOURS = ['36', '33', '32', '35', '34', '1;36', '1;33', '1;32', '1;35', '1;34'];
 
 /**
- * Marks without the name of the stack, and with a colour for each service. They are aligned for the `known` origins,
- * and get wider when a longer one comes.
+ * Prefixes without the stack's name, and with a colour for each service. They are aligned for the `known` origins, and
+ * widen when a longer name appears.
  */
 export function stackMarker(
   stack: string,

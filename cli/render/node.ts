@@ -7,7 +7,7 @@ import { formatDuration } from '../../lib/units.js';
 import type { Column } from './list.js';
 import { asLines } from './visible.js';
 
-/** `self`: the id of this host's node, which is marked with a star. */
+/** The node with the id `localNodeId` is marked with a star. */
 export function nodeColumns(self: string): readonly Column<Node>[] {
   return [
     { key: 'ID', header: 'ID', value: ({ id }) => id, cell: ({ id }) => `${id} ${id === self ? '*' : ' '}` },
@@ -32,8 +32,8 @@ export function nodeColumns(self: string): readonly Column<Node>[] {
 }
 
 /**
- * The message of a ready node says that it does not keep up, is unreachable, or was copied. `node inspect` shows the whole
- * message.
+ * A ready node has a status message if it is overloaded, unreachable, or a clone of another node. `node inspect` shows
+ * the whole message.
  */
 function remarkOn(status: NodeStatus): string {
   const reason = nodeReason(status);
@@ -46,7 +46,7 @@ function managerStatus({ manager_status: status }: Node): string {
   return status.leader ? 'Leader' : capital(status.reachability);
 }
 
-/** Returns a node for people: the output of `node inspect --pretty`. */
+/** Returns the output of `node inspect --pretty`. */
 export function renderNodePretty(node: Node): string {
   const { description, manager_status: manager } = node;
   const lines = [

@@ -34,7 +34,7 @@ const driverOf = ({ spec }: Payload): string => ('driver' in spec ? (spec.driver
 const labels = (map: Readonly<Record<string, string>>): [string, string][] =>
   Object.entries(map).sort(([a], [b]) => (a < b ? -1 : 1));
 
-/** Returns the output of `inspect --pretty`. The data of a secret is not known here. */
+/** Returns the output of `inspect --pretty`. A secret's data is never available to clients. */
 export function renderPayloadPretty(word: Word, payload: Payload): string {
   const { id, spec, created_at: created, updated_at: updated } = payload;
   const marked = labels(spec.labels).map(([key, value]) => ` - ${key}${value ? `=${value}` : ''}`);

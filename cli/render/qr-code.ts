@@ -1,6 +1,9 @@
 import { renderUnicodeCompact } from 'uqr';
 
-/** Draws white on black whatever the terminal's colours are, since the blocks stand for the light parts. */
+/**
+ * Forces white on black, whatever the terminal's colours are, since the block characters draw the light parts of the
+ * code.
+ */
 export const qrCode = (text: string): string =>
   renderUnicodeCompact(text, { border: 2 })
     .split('\n')

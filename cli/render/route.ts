@@ -1,4 +1,7 @@
-/** Routes and proxies for people. */
+/**
+ * Renders HTTP routes and the state of the nodes' reverse proxies, for `swarm route ls` and the end of a deploy. A
+ * route is "closed" if proxies answer its requests with 503.
+ */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
 import { humanDuration } from '../../lib/human.js';
@@ -24,7 +27,7 @@ function certificateOf({ certificate }: RouteState, now: Millis): string {
   return `${state}, ${humanDuration(parseTime(not_after) - now).toLowerCase()} left`;
 }
 
-/** A long list of networks would push the errors out of sight. */
+/** Shortens the list of allowed networks, which would otherwise push the ERROR column out of sight. */
 const rulesOf = ({ route }: RouteState): string =>
   rulesInWords({
     ...route,
@@ -80,7 +83,7 @@ export const maintenanceNotes = (maintenance: RouteList['maintenance'], now: Mil
     return `${host} has been in maintenance for ${time}. To end it: swarm route maintenance off ${host.replace(/^\*.*/, "'$&'")}`;
   });
 
-/** Names the services that older nodes do not serve. */
+/** Names the services whose routes are closed on nodes with an older version. */
 export function closedNotes(routes: readonly RouteState[]): string[] {
   const closed = routes.filter(({ closed_on }) => closed_on.length > 0);
   const [nodes, services] = [closed[0]?.closed_on, new Set(closed.map(({ service_name }) => service_name))];
@@ -88,7 +91,7 @@ export function closedNotes(routes: readonly RouteState[]): string[] {
   return nodes ? [`On ${someOf(nodes)}, all routes of ${someOf([...services])} answer 503: ${why}`] : [];
 }
 
-/** Returns one line for each kind of trouble, with the nodes that have it. */
+/** Returns one line for each distinct problem, with the nodes that have it. */
 export function proxyNotes(proxies: readonly ProxyReport[]): string[] {
   return [...groupBy(proxies, troubleOf)].flatMap(([trouble, nodes]) =>
     trouble === '' ? [] : [`On ${someOf(nodes.map(placeOf))}, ${trouble}`],

@@ -1,4 +1,4 @@
-/** The revisions of a service, and what a rollback does, for people. */
+/** Renders the revisions of a service (`service history`), and what a rollback changes. */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { maskedDifferences } from '../../model/access/passwords.js';
 import { relapsesOf } from '../../model/health/relapses.js';
@@ -32,7 +32,7 @@ export function revisionColumns({
   showPasswords,
 }: HistoryView): Column<ServiceRevision>[] {
   const image = ({ spec }: ServiceRevision): string => spec.task_template.container_spec.image;
-  // The image has a column of its own.
+  // The image's value is omitted here, since it has its own column.
   const describe = (each: Difference): string => (each.key === 'image' ? each.key : describeDifference(each));
   const changes = (row: ServiceRevision, isMasked: boolean): string => {
     const all = revisionDifferences(row, history, networks) ?? [];
@@ -80,12 +80,15 @@ const differences = (old: ServiceSpec, next: ServiceSpec, networks: readonly Net
 interface Rollback {
   from: ServiceSpec;
   to: ServiceSpec;
-  /** As it was before the rollback. Empty if the cluster keeps none. */
+  /** The history before the rollback. Empty if the cluster keeps none. */
   history: readonly ServiceRevision[];
   networks: readonly Network[];
 }
 
-/** Says what a rollback undoes. If that is no version, it says how to reach the one before. */
+/**
+ * Describes what a rollback undoes. If the undone change, such as a scaling, created no new version of the tasks, also
+ * says how to return to the previous version.
+ */
 export function rollbackLines({ from, to, history, networks }: Rollback): string[] {
   const { name } = from;
   const changes = maskedDifferences(differences(from, to, networks)).map((each) => `  ${describeDifference(each)}`);

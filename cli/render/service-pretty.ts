@@ -26,7 +26,7 @@ import { portsOf } from '../../model/network/needs.js';
 import { routePortsOf } from '../../model/route/ports.js';
 import { formatRoute } from '../../model/route/syntax.js';
 
-/** Returns a service for people: the output of `service inspect --pretty`. `networks`: names by id. */
+/** Returns the output of `service inspect --pretty`. `networks` maps network ids to names. */
 export function renderServicePretty(service: Service, now: Millis, networks: ReadonlyMap<string, string>): string {
   const { spec } = service;
   return asLines([

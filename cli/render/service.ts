@@ -9,7 +9,10 @@ export interface ServiceRow {
   desired: number;
   /** Completed tasks of a job's current run. */
   completed?: number;
-  /** Set if the image of the specification runs nowhere, because its update is paused or waits. */
+  /**
+   * The image that the tasks actually run. Only set if no task runs the specification's image, because its update is
+   * paused or waiting.
+   */
   runningImage?: string;
 }
 
@@ -22,7 +25,7 @@ export const serviceColumns: readonly Column<ServiceRow>[] = [
     key: 'Image',
     header: 'IMAGE',
     value: ({ service }) => familiarImage(service.spec.task_template.container_spec.image),
-    // Scripts that ask for the field get the specification, as from Docker.
+    // Only the table shows the running image. With --format, scripts get the specification's image, as from Docker.
     cell: ({ service, runningImage }) => familiarImage(runningImage ?? service.spec.task_template.container_spec.image),
   },
   {
@@ -54,7 +57,7 @@ function modeWord({ mode }: ServiceSpec): string {
 
 /**
  * For a job, returns the active tasks and then its progress as a whole. The total of a global job is the sum of the
- * wanted and the completed tasks (docker/cli, cli/command/service/formatter.go).
+ * desired and the completed tasks (docker/cli, cli/command/service/formatter.go).
  */
 function replicas({ service, running, desired, completed = 0 }: ServiceRow): string {
   const { mode } = service.spec;

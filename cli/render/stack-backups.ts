@@ -1,4 +1,7 @@
-/** The lists of `swarm stack backups`, and the plan of `swarm stack restore`. */
+/**
+ * Renders the list of `swarm stack backups`, and the plan of `swarm stack restore`. A backup set is the backup of a
+ * whole stack, as of one moment.
+ */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { bytesSize, humanDuration } from '../../lib/human.js';
 import { toSecond } from '../../model/volume/spans.js';

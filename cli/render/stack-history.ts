@@ -1,4 +1,4 @@
-/** The list of `stack history`. */
+/** The rows and columns of `swarm stack history`. */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { counted } from '../../lib/format.js';
 import { someOf } from '../../lib/some-of.js';
@@ -10,7 +10,7 @@ import type { Column } from './list.js';
 
 interface Row {
   revision: StackRevision;
-  /** Services that differ from the revision before. Empty if that is not kept. */
+  /** The services that differ from the previous revision. Empty if the previous revision is no longer kept. */
   changes: string[];
 }
 

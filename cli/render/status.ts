@@ -1,4 +1,7 @@
-/** The screen of `swarm status`. */
+/**
+ * Renders the output of `swarm status`: the cluster's problems with advice, operations in progress, canary statistics
+ * and silenced alerts.
+ */
 import { splitAdvice } from '../../lib/advice-list.js';
 import { parseTime } from '../../lib/clock.js';
 import { counted, formatSpan } from '../../lib/format.js';
@@ -13,7 +16,7 @@ import type { Trouble } from '../../proto/gen/swarm/v1/Trouble.js';
 import { capital } from '../../lib/human.js';
 import { asLines } from './visible.js';
 
-/** Longer lists are cut, so that the worst stays on the screen. */
+/** Longer lists are truncated, so that the worst problems stay on the screen. */
 const TROUBLES_MAX = 8;
 const LINES_MAX = 6;
 

@@ -1,6 +1,6 @@
 import { onOneLine } from './visible.js';
 
-const CELL_WIDTH_MIN = 10; // both as in Docker's lists
+const CELL_WIDTH_MIN = 10; // width and gap are those of Docker's tables
 const CELL_GAP = 3;
 
 /** Pads columns to their widest cell, except for the last one. */

@@ -42,7 +42,7 @@ function newestFirst(a: Task, b: Task): number {
   return b.created_at === a.created_at ? b.version.index - a.version.index : b.created_at < a.created_at ? -1 : 1;
 }
 
-/** `now`: to show how long ago a state was reached. */
+/** `now` is needed to show how long ago a state was reached. */
 export function taskColumns({ now, trunc }: { now: Millis; trunc: boolean }): readonly Column<TaskRow>[] {
   return [
     { key: 'ID', header: 'ID', value: ({ task }) => (trunc ? shortId(task.id) : task.id) },
@@ -53,7 +53,7 @@ export function taskColumns({ now, trunc }: { now: Millis; trunc: boolean }): re
     { key: 'CurrentState', header: 'CURRENT STATE', value: ({ task }) => currentState(task, now) },
     { key: 'Error', header: 'ERROR', value: ({ task }) => quoted(task.status.err, trunc) },
     { key: 'Ports', header: 'PORTS', value: ({ task }) => portList(task.status.port_status) },
-    // The fields above are Docker's, which are made for a table.
+    // The fields above are Docker's, formatted for a table. The fields below are raw values for --format.
     { key: 'Service', header: 'SERVICE', value: ({ task }) => task.service_name, extra: true },
     { key: 'Slot', header: 'SLOT', value: ({ task }) => task.slot, extra: true },
     { key: 'State', header: 'STATE', value: ({ task }) => task.status.state, extra: true },

@@ -1,7 +1,7 @@
 /**
  * The templates of --format: Go's text/template, as proto/template implements it, with Docker's functions ("Format
- * command and log output"). A field that the object cannot have is refused, with a list of the existing fields. A field
- * without a value is empty, and printed as `<no value>`.
+ * command and log output"). A field that the object cannot have is an error, with a list of the existing fields. A
+ * field without a value is empty, and printed as `<no value>`.
  */
 import { swarmError } from '../../lib/errors.js';
 import { evaluate } from '../../model/template/evaluate.js';
@@ -25,7 +25,7 @@ const FUNCTIONS: Readonly<Record<string, TemplateFunction>> = {
   split: ([value, separator], at) => text(value, at).split(text(separator, at)),
   join: ([list, separator], at) => itemsOf(list).map(show).join(text(separator, at)),
   truncate: ([value, length], at) => text(value, at).slice(0, count(length, at)),
-  /** Adds the given numbers of spaces before and after a text, but none to an empty one. */
+  /** Adds the given numbers of spaces before and after a text, unless the text is empty. */
   pad: ([value, before, behind], at) => {
     const padded = text(value, at);
     return padded === '' ? '' : ' '.repeat(count(before, at)) + padded + ' '.repeat(count(behind, at));
@@ -33,7 +33,7 @@ const FUNCTIONS: Readonly<Record<string, TemplateFunction>> = {
 };
 
 /**
- * Throws INVALID_FIELD, and so does the template when it is filled in. `methods` are called as `.Name`, with the object
+ * Throws INVALID_FIELD, and so does the template when it is executed. `methods` are called as `.Name`, with the object
  * as their first argument.
  */
 export function parseTemplate(source: string, methods: Readonly<Record<string, TemplateFunction>> = {}): Template {
@@ -62,7 +62,7 @@ export function parseTemplate(source: string, methods: Readonly<Record<string, T
   };
 }
 
-/** Outside of actions, the escapes for a tab and a line break mean the same as in a string. */
+/** Expands the escapes for a tab and a line break outside of template actions. */
 const withTabs = (source: string): string =>
   source.replaceAll(/(\{\{.*?\}\})|\\t|\\n/gs, (found, action?: string) => action ?? (found === '\\t' ? '\t' : '\n'));
 

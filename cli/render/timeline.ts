@@ -1,4 +1,7 @@
-/** The timeline as text: a heading for each day, and a line for each item with its details below. */
+/**
+ * Renders the timeline (the swarm's event history and audit log) as text: a heading for each day, and a line for each
+ * item, with its details below.
+ */
 import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
 import { plural } from '../../lib/format.js';
 import type { Zone } from '../../lib/time-zone.js';
@@ -21,9 +24,9 @@ const DIFFERENCES_MAX = 6;
 const LOG_LINES_MAX = 5;
 const LINE_WIDTH = 160;
 
-/** The marks say the same as the colours, for files and for those who see no colours. */
+/** The signs carry the same information as the colours, for files and for users who cannot see colours. */
 const MARKS: Record<Tone, string> = { bad: '!', good: '+', plain: ' ' };
-/** Select Graphic Rendition, of ECMA-48. */
+/** SGR codes (Select Graphic Rendition, ECMA-48). */
 const COLOURS = { bad: 31, good: 32, heading: 1, faint: 2, plain: undefined };
 const MARGIN = ' '.repeat('00:00:00 ! '.length);
 
@@ -35,7 +38,10 @@ export const localTime = (at: Millis, zone: Zone): string =>
     .slice(0, '2026-01-31T22:00:00'.length)
     .replace('T', ' ');
 
-/** It remembers the day, so that later items can follow. All text of users in its output is escaped. */
+/**
+ * Remembers the last day's heading, so that items can be rendered one at a time. All user-provided text in the output
+ * is escaped.
+ */
 export class TimelineText {
   readonly #style: TimelineStyle;
   #heading = '';

@@ -1,7 +1,7 @@
 /**
- * Text for people. Much of it comes from nodes, tasks and files, so a terminal's escape sequences in it are shown, not
- * executed. Everything that a command prints as a string passes through here. Data for programs is printed as bytes,
- * and stays unchanged.
+ * Escapes control characters in printed text. Much of that text comes from nodes, tasks and files, so terminal escape
+ * sequences in it must be shown, not executed. Every string that a command prints passes through here. Data for
+ * programs is printed as bytes, and stays unchanged.
  */
 
 const hex = (control: string): string => `\\x${control.charCodeAt(0).toString(16).padStart(2, '0')}`;
@@ -13,11 +13,12 @@ export const onOneLine = (text: string): string => text.replace(/\p{Cc}/gu, hex)
 /** Joins lines. A line break within one of them is escaped, so that it cannot pose as the next line. */
 export const asLines = (lines: readonly string[]): string =>
   lines.map((line) => `${line.replaceAll('\n', hex)}\n`).join('');
-/** Keeps text for programs unchanged, such as JSON or the result of a template. */
+/** Marks text as data for programs, such as JSON or the result of a template, which is printed unescaped. */
 export const exact = (text: string): Uint8Array => Buffer.from(text);
-/** Output with a `--format` is for programs. */
+/** Output with a `--format` is for programs, and is printed unescaped. */
 export const asAsked = (text: string, format: string | undefined): string | Uint8Array => (format ? exact(text) : text);
 
+/** Wraps `out` and `err` so that they escape strings, and pass bytes through. */
 export function legible<Io extends Record<'out' | 'err', (data: string | Uint8Array) => void>>(io: Io): Io {
   const shown = (data: string | Uint8Array): string | Uint8Array => (typeof data === 'string' ? visible(data) : data);
   return { ...io, out: (data) => io.out(shown(data)), err: (data) => io.err(shown(data)) };

@@ -1,4 +1,7 @@
-/** The lists of `swarm volume backups`. */
+/**
+ * Renders the lists of `swarm volume backups`: the backup state of each volume, and the snapshots in backup
+ * repositories.
+ */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { formatWait } from '../../lib/format.js';
 import { managersBackupProblems, volumeBackupProblems, type BackupProblem } from '../../model/volume/backup-health.js';
@@ -13,16 +16,16 @@ import type { BackupStatus, BackupTarget, Volume } from '../../proto/types.js';
 import { bytesSize, humanDuration, naturalOrder } from '../../lib/human.js';
 import { renderList, type Column } from './list.js';
 
-/** The backups of one volume, or those of the managers in one target. */
+/** The backup state of one volume, or of the managers' state in one backup target. */
 export interface BackupState {
   name: string;
   target: string;
   schedule: string;
   status: BackupStatus;
   problems: BackupProblem[];
-  /** What is uncertain about the data itself. A backup of it may be of the wrong data. */
+  /** Reasons to doubt that the volume has the right data. A backup of such a volume may contain the wrong data. */
   doubts: DoubtKind[];
-  /** What to say if there is no problem and no doubt. */
+  /** The state to show if there is no problem and no doubt. */
   note: string;
 }
 
@@ -73,7 +76,8 @@ export function renderBackupStates(states: readonly BackupState[], format: strin
     value: ({ status }) => status[field],
     cell: ({ status }) => ago(status[field], now),
   });
-  // Scripts read this table, so it has the columns about logs only with a method that keeps one, and at its end.
+  // Scripts read this table, so the columns about archived logs (WAL) come last, and appear only if some volume's
+  // backup method archives a log.
   const hasLog = states.some(({ status }) => status.archive);
   const columns: Column<BackupState>[] = [
     { key: 'Volume', header: 'VOLUME', value: ({ name }) => name },
@@ -107,7 +111,7 @@ export function renderBackupStates(states: readonly BackupState[], format: strin
   return renderList(states, columns, { format, quiet: false });
 }
 
-/** Returns the lines below the table of backups. */
+/** Returns the lines below the table of backups, which show the periods that can be restored. */
 export const spanLines = (repositories: readonly BackupRepository[], withOrigin: boolean): string[] =>
   repositories.flatMap(({ cluster_id, volume_id, spans }) =>
     spans.map((span) => `Restorable${withOrigin ? ` (${volume_id} of ${cluster_id})` : ''} ${spansText([span])}`),
@@ -115,7 +119,7 @@ export const spanLines = (repositories: readonly BackupRepository[], withOrigin:
 
 type SnapshotRow = BackupSnapshot & { of: BackupRepository };
 
-/** `withOrigin`: the table shows the swarm and the volume of each backup. */
+/** If `withOrigin`, the table shows the swarm and the volume that each backup came from. */
 export function renderSnapshots(
   repositories: readonly BackupRepository[],
   { format, withOrigin }: { format: string; withOrigin: boolean },

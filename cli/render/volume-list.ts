@@ -1,4 +1,8 @@
-/** The rows and columns of `swarm volume ls`. Pure. */
+/**
+ * The rows and columns of `swarm volume ls`, which merges the volumes that the nodes' engines list with the managers'
+ * records of volumes. A volume can have copies on several nodes; the "true copy" is the authoritative one, which tasks
+ * use.
+ */
 import type { EngineVolume } from '../../engine/archives/volume-folder.js';
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
@@ -13,23 +17,23 @@ import type { Column } from './list.js';
 import { copiesOf, type KnownCopy } from '../../model/volume/refs.js';
 import { ago } from './volume-records.js';
 
-/** What a node has answered. */
+/** The volumes that one node has reported. */
 export interface NodeVolumes {
   volumes: readonly EngineVolume[];
-  /** By name. A volume that took too long to measure is missing. */
+  /** Sizes, keyed by volume name. A volume that took too long to measure is missing. */
   bytes: ReadonlyMap<string, number>;
 }
 
 export interface Listing {
   nodes: ReadonlyMap<string, Node>;
-  /** By the ids of the nodes. */
+  /** Keyed by node id. A node that did not respond is missing. */
   answers: ReadonlyMap<string, NodeVolumes>;
-  /** Those of tasks, also of ended ones. */
+  /** The anonymous volumes of tasks, including terminated tasks. */
   anonymous: readonly AnonymousVolume[];
   records: readonly Volume[];
   /** The tasks that should run. */
   tasks: readonly Task[];
-  /** Names of the services that exist. Records also remember removed ones. */
+  /** Names of the services that exist. Records may also name removed services. */
   services: ReadonlySet<string>;
 }
 
@@ -42,7 +46,7 @@ export interface VolumeRow extends Pick<EngineVolume, 'Name' | 'Driver' | 'Label
   copy: KnownCopy | undefined;
   anonymous: AnonymousVolume | undefined;
   isStandby: boolean;
-  /** Why no engine has listed it. "": one has. */
+  /** Why no engine has listed the volume, or "" if an engine has. */
   absence: string;
 }
 
@@ -91,7 +95,7 @@ export function volumeRows({ nodes, answers, anonymous: unnamed, records, tasks,
   return [...listed, ...recorded].sort((a, b) => naturalOrder(a.node, b.node) || naturalOrder(a.Name, b.Name));
 }
 
-/** `trueCopy`: the table's word for the state "true". */
+/** `trueCopyLabel` is the table's text for the state "true". */
 export const volumeColumns = (now: Millis, trueCopy = 'true'): Column<VolumeRow>[] => [
   { key: 'Node', header: 'NODE', value: ({ node }) => node },
   { key: 'Name', header: 'VOLUME NAME', value: ({ Name }) => Name },
@@ -105,7 +109,7 @@ export const volumeColumns = (now: Millis, trueCopy = 'true'): Column<VolumeRow>
   { key: 'Target', header: 'TARGET', value: ({ anonymous }) => anonymous?.target ?? '', extra: true },
 ];
 
-/** Operations and backups concern the true copy. */
+/** Only the true copy's row shows the volume's operations and backups. */
 const recordOf = ({ copy }: VolumeRow): Volume | undefined => (copy?.state === 'true' ? copy.volume : undefined);
 
 function stateOf({ copy, anonymous, isStandby }: VolumeRow): string {
@@ -114,7 +118,7 @@ function stateOf({ copy, anonymous, isStandby }: VolumeRow): string {
   return anonymous.kept_until !== '' && anonymous.is_written ? 'kept' : 'anonymous';
 }
 
-/** The time passes if the task's container is still there, which then holds the volume. */
+/** `kept_until` can be in the past, if the task's container still exists and so prevents the volume's removal. */
 function anonymousRemarks({ target, kept_until, is_written }: AnonymousVolume, now: Millis): string[] {
   const isKept = is_written && parseTime(kept_until) > now;
   return [target, ...(isKept ? [`until ${kept_until.slice(0, 16).replace('T', ' ')} UTC`] : [])];

@@ -1,4 +1,4 @@
-/** The managers' records of volumes, for people. Pure. */
+/** Renders the managers' records of volumes. The "true copy" of a volume is the authoritative one, which tasks use. */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { volumeBackupProblems } from '../../model/volume/backup-health.js';
 import { operationName } from '../../model/volume/operation-words.js';

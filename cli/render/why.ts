@@ -1,4 +1,4 @@
-/** Explains why a task is where it is: `task why`. */
+/** Renders `swarm task why`, which explains a task's placement, with the scheduler's verdict on each node. */
 import { swarmError } from '../../lib/errors.js';
 import type { NodeVerdict } from '../../proto/gen/swarm/v1/NodeVerdict.js';
 import type { Task } from '../../proto/types.js';
@@ -15,7 +15,7 @@ interface Explanation {
   nodes: readonly NodeVerdict[];
 }
 
-/** `names`: names of nodes by id. A node with several reasons against it has a line for each. */
+/** `names` maps node ids to names. A node that was rejected for several reasons has a line for each. */
 export function renderWhy(explanation: Explanation, names: ReadonlyMap<string, string>, format: string): string {
   if (format === 'json') return `${JSON.stringify(toApiJson(explanation))}\n`;
   if (format !== '') throw swarmError('INVALID_FIELD', { field: '--format', value: format, expected: 'json' });

@@ -1,4 +1,4 @@
-/** Reads the end of the log of this host's daemon, which need not run. */
+/** Reads the end of the log of this host's daemon, even if the daemon is not running. */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { limits } from '../../lib/limits.js';
 import { trySystemCall } from '../../lib/system-errors.js';

@@ -1,4 +1,7 @@
-/** Redacts `swarm status`. Its titles and advice are also those of alerts, and so are made to leave the cluster. */
+/**
+ * Redacts `swarm status` for a public bug report. Titles and advice are kept: alerts use the same texts, so they are
+ * already safe to leave the cluster.
+ */
 import type { Health } from '../../proto/gen/swarm/v1/Health.js';
 import type { Problem } from '../../proto/gen/swarm/v1/Problem.js';
 import { gistOf } from './redact.js';
@@ -10,7 +13,10 @@ export const redactedHealth = (health: Health): Health => ({
   silences: health.silences.map((silence) => ({ ...silence, comment: '' })),
 });
 
-/** The reason of a service or stack may be an engine's refusal, which quotes settings such as the options of a mount. */
+/**
+ * The reason for a service's or stack's problem may be an engine's error, which quotes settings such as the options of
+ * a mount.
+ */
 function redactedProblem({ rule, labels, text, detail }: Problem): Problem {
   const isOfTasks = 'service' in labels || 'stack' in labels;
   return { rule, labels, text: isOfTasks ? withGistOfReason(text) : text, detail: gistOf(detail) };

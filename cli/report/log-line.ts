@@ -5,7 +5,7 @@ import { gistOf } from './redact.js';
 type Fields = Record<string, unknown>;
 
 const LEVELS = ['', 'trace', 'debug', 'info', 'warn', 'error', 'fatal'];
-/** Fields with names, ids, addresses, paths, times and fixed words. */
+/** Fields that contain only names, ids, addresses, paths, times and fixed words. */
 const OPEN = new Set(
   `action addr address allow before by call change channel code component container digest dir engine folder from
   gateway host id image images interface key kind leader learners loop manager members method name network networks
@@ -13,15 +13,15 @@ const OPEN = new Set(
   target task tasks to user version volume voters zone`.split(/\s+/),
 );
 const ERRORS = new Set(['err', 'reason', 'why', 'problem', 'result']);
-/** A frame in our own code. An error may also quote the stack trace of a task. */
+/** Matches only stack frames in our own code, since an error may also quote the stack trace of a task. */
 const FRAME = /^ +at (?:(?:async |new )?([\w.#$<>]+) )?.*\/dist\/bundle\/([\w./-]+:\d+:\d+)\)?$/gm;
 
 export function redactedLine(line: string): string {
   const { time, level, msg, ...fields } = fieldsIn(line);
-  // Node.js, systemd and a start that fails write plain text, and a full disk cuts lines.
+  // Not every line is JSON: Node.js, systemd and a failed start write plain text, and a full disk truncates lines.
   if (typeof time !== 'string' || typeof level !== 'number' || typeof msg !== 'string')
     return framesIn(line)[0] ?? gistOf(line.replace(/^swarmd: /, ''));
-  // A refusal is logged as its code and its message, which may quote the request.
+  // A rejected request is logged with its error code and message, and that message may quote the request.
   const words = 'code' in fields && !('err' in fields) ? gistOf(msg) : msg;
   return [time, LEVELS[level / 10] ?? level, words, ...pairsOf(fields)].join(' ');
 }
@@ -37,7 +37,6 @@ function shown(name: string, value: unknown): string {
   return typeof value === 'string' ? value : `{${pairsOf(value as Fields).join(' ')}}`;
 }
 
-/** For an error as pino writes it. */
 function errorText({ type, code, message, stack }: Fields): string {
   const kinds = [type, code].filter((word) => typeof word === 'string' && /^\w+$/.test(word));
   return [...kinds, gistOf(String(message)), ...framesIn(String(stack))].join(' ');

@@ -1,24 +1,24 @@
 /**
- * Redaction for a public bug report. Without a manager, nobody knows which strings are secrets, and no pattern finds
- * them all. So text that may quote a task, an engine or a server is never copied: see `gistOf`.
+ * Redaction for a public bug report. Without a manager, it is unknown which strings are secrets, and no pattern finds
+ * them all. So text that may quote a task, an engine or a server is never copied: see `redactErrorText`.
  */
 import { getSystemErrorMap } from 'node:util';
 import { errorTable } from '../../lib/errors/table.js';
 import { HIDDEN } from '../../model/access/open-keys.js';
 
-/** Rows with less text of their own, such as "{action}: {detail}", fit errors that are not theirs. */
+/** Templates with less fixed text, such as "{action}: {detail}", would also match unrelated errors. */
 const FIXED_LENGTH_MIN = 12;
 
-/** The rows of the error table, the most specific first. */
+/** The message templates of the error table, the most specific first. */
 const TEMPLATES = Object.values(errorTable)
   .map(({ message }) => ({ template: message, parts: message.split(/\{\w+\}/) }))
   .filter(({ parts }) => parts.join('').length >= FIXED_LENGTH_MIN)
   .sort((a, b) => b.parts.join('').length - a.parts.join('').length);
 
-/** Well-known causes. None may match text of a user's choice. */
+/** Well-known causes of errors. No pattern may match text that a user has chosen. */
 const CAUSES = new RegExp(
   String.raw`\b(?:${[
-    // The system, by code and in words
+    // System errors, by code and by description
     ...[...getSystemErrorMap().values()].flat().filter((words) => /^[\w /-]+$/.test(words) && words !== 'UNKNOWN'),
     'ENOTFOUND|timed out|timeout|socket hang up|out of memory|certificate has expired|certificate is not yet valid',
     // Node.js and LevelDB
@@ -37,7 +37,10 @@ const CAUSES = new RegExp(
   'gi',
 );
 
-/** Describes an error in fixed words only: its row of the error table, not filled in, and the causes that it names. */
+/**
+ * Reduces an error message to fixed words: its template from the error table, with the placeholders unfilled, and the
+ * well-known causes that it mentions.
+ */
 export function gistOf(text: string): string {
   if (text === '') return '';
   const found = [...new Set(text.match(CAUSES))];
@@ -60,8 +63,8 @@ function fits(text: string, parts: readonly string[]): boolean {
 }
 
 /**
- * Hides what has the form of a credential, in our own sentences. Only the URLs of daemons keep their address: any part
- * of a webhook's may be the secret.
+ * Hides anything that looks like a credential in our own messages. Only the URLs of daemons keep their address, since
+ * any part of a webhook's URL may be the secret.
  */
 export const withoutCredentials = (text: string): string =>
   text

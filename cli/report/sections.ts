@@ -1,4 +1,7 @@
-/** The sections of `swarm report`. Each fails alone, since a report is needed when things are broken. */
+/**
+ * The sections of `swarm report`. A failure in one section does not stop the others, since a report is needed when
+ * things are broken.
+ */
 import { readFileSync } from 'node:fs';
 import os from 'node:os';
 import { DEFAULT_ENGINE, engineOf } from '../../engine/address.js';
@@ -54,7 +57,10 @@ export function programText({ version, clock }: Io): string {
 const askDaemon = ({ local, io }: App): Promise<LocalStatus> =>
   unary(local, 'GetStatus', {}, { timeoutMs: io.patience?.answerMs ?? limits.report_answer_ms });
 
-/** Prints what the API tells. Returns undefined if the daemon does not answer, and then asks it nothing more. */
+/**
+ * Prints the sections that come from the daemon's API. Returns undefined, and sends no further requests, if the daemon
+ * does not respond.
+ */
 export async function printSwarm(app: App): Promise<LocalStatus | undefined> {
   const { io } = app;
   let status: LocalStatus;
@@ -70,7 +76,7 @@ export async function printSwarm(app: App): Promise<LocalStatus | undefined> {
   return status;
 }
 
-/** Prints what only the daemon's own host can tell. */
+/** Prints the sections that can only be gathered on the daemon's own host. */
 export async function printHost(
   app: App,
   socket: string,
@@ -90,7 +96,7 @@ export async function printHost(
   await printSection(io, 'Log of swarmd', () => daemonLog(io, stateDir(), options.tail));
 }
 
-/** Equal nodes share a row, so that a large swarm has a short table. */
+/** Nodes with the same values share a row, so that a large swarm has a short table. */
 async function versionsText({ cluster }: App): Promise<string> {
   const kinds = new Map<string, { cells: string[]; count: number }>();
   for (const { spec, status, description: said } of (await cluster.listNodes({})).nodes) {

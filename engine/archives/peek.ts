@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 /** Magic number of gzip (RFC 1952). */
 export const GZIP = Buffer.from([0x1f, 0x8b]);
 
-/** Returns the first bytes, at least `length` if there are so many, and a stream of the whole. */
+/** Returns the first `length` or more bytes (fewer if the stream is shorter), and a stream that replays all bytes. */
 export async function peek(stream: AsyncIterable<Buffer>, length: number): Promise<[Buffer, Readable]> {
   const rest = stream[Symbol.asyncIterator]();
   let head = Buffer.alloc(0);

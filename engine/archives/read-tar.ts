@@ -2,11 +2,11 @@
 import { buffer } from 'node:stream/consumers';
 import { extract } from 'tar-stream';
 
-/** Yields each entry. Only plain files have `data`. Throws if the archive is damaged, or ends within an entry. */
+/** Yields each entry. Only regular files have `data`. Throws if the archive is damaged, or ends within an entry. */
 export async function* readTar(archive: Uint8Array): AsyncGenerator<{ name: string; data: Buffer | undefined }> {
   for await (const entry of extract().end(archive)) {
     const { name, type } = entry.header;
-    // The content of a folder never ends if its header gives a size, so only files are awaited.
+    // If a directory's header has a size, its content stream never ends. So only the content of files is awaited.
     if (type !== 'file') entry.resume();
     yield { name, data: type === 'file' ? await buffer(entry) : undefined };
   }

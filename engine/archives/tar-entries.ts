@@ -1,15 +1,15 @@
 /**
- * Reads the entries of a tar file from anybody (POSIX.1-2001, with GNU's long names and large numbers). tar-stream's
- * reader has neither our limits nor our error codes.
+ * Reads the entries of an untrusted tar file (POSIX.1-2001, with GNU's long names and large numbers). The reader of the
+ * tar-stream package is not used, since it has neither our size limits nor our error codes.
  */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { BLOCK, field, FIELDS, isHeader, type Field } from './tar-header.js';
 
-/** Texts have one character for each byte, since names may be in any encoding. */
+/** Strings are decoded as latin1 (one character per byte), since names may be in any encoding. */
 export interface TarEntry {
   name: string;
-  /** The header's letter: see `TYPES`. */
+  /** The header's type flag: see `ENTRY_TYPES`. */
   type: string;
   /** Target of a link. */
   link: string;
@@ -18,16 +18,16 @@ export interface TarEntry {
   uid: number;
   gid: number;
   device: readonly [major: number, minor: number];
-  /** The records of its extended header that have no field above, such as extended attributes and exact times. */
+  /** The pax records that have no field above, such as extended attributes and precise timestamps. */
   records: ReadonlyMap<string, string>;
-  /** Valid until the next entry is requested. What is not read is skipped. */
+  /** Valid until the next entry is requested. Unread content is skipped. */
   content: AsyncIterable<Buffer>;
 }
 
 export const TYPES = { file: '0', hardLink: '1', symbolicLink: '2', folder: '5' } as const;
 /** Links, devices, folders and pipes have no content, whatever their size says. */
 const WITHOUT_CONTENT = /^[1-6]$/;
-/** Entries that describe the next one, and the record that their whole content stands for. */
+/** By type flag: parsers for the extension entries, which describe the entry after them. Each returns pax records. */
 const EXTENSIONS: Readonly<Record<string, (text: string) => [string, string][]>> = {
   x: paxRecords,
   L: (text) => [['path', text.replace(/\0.*$/s, '')]],
@@ -36,7 +36,7 @@ const EXTENSIONS: Readonly<Record<string, (text: string) => [string, string][]>>
 
 const unreadable = (why: string): SwarmError => swarmError('ARCHIVE_UNREADABLE', { why });
 
-/** Yields the entries up to the first block of zeros, and then reads the rest. Throws ARCHIVE_UNREADABLE. */
+/** Yields the entries up to the first block of zeros, and then drains the input. Throws ARCHIVE_UNREADABLE. */
 export async function* tarEntries(archive: AsyncIterable<Buffer>): AsyncGenerator<TarEntry> {
   const pieces = archive[Symbol.asyncIterator]();
   const input = new Input(pieces);
@@ -71,7 +71,7 @@ async function nextEntry(input: Input): Promise<Omit<TarEntry, 'content'> | unde
     if (input.position + size - start > limits.tar_header_bytes_max) throw unreadable('a header is too long');
     const text = (await input.read(wholeBlocks(size))).toString('latin1', 0, size);
     const added = extension(text);
-    // Readers differ in which of them counts.
+    // Tar readers disagree on which of two conflicting headers wins.
     if (types.has(type) || added.some(([key]) => records.has(key))) throw unreadable('the headers of a file disagree');
     types.add(type);
     for (const [key, value] of added) records.set(key, value);
@@ -130,7 +130,7 @@ function paxRecords(text: string): [string, string][] {
   return records;
 }
 
-/** The bytes of an archive, in pieces of the reader's choice. */
+/** Reads an archive's bytes in lengths that the caller chooses, regardless of the stream's chunk boundaries. */
 class Input {
   position = 0;
   private piece: Buffer = Buffer.alloc(0);

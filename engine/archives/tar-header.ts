@@ -1,6 +1,7 @@
-/** The pax format (POSIX.1-2001): an entry is a header of one block, and its data in whole blocks. */
+/** A tar entry (pax format, POSIX.1-2001) is a header of one block, followed by its data padded to whole blocks. */
 export const BLOCK = 512;
 
+/** The offset and length of a field in a header block. */
 export interface Field {
   at: number;
   length: number;
@@ -24,11 +25,11 @@ export const FIELDS = {
 export const field = (header: Buffer, { at, length }: Field): string =>
   header.toString('latin1', at, at + length).replace(/\0.*$/s, '');
 
-/** Also accepts headers from before POSIX, which have no magic number. */
+/** Checks the block's checksum. Also accepts pre-POSIX headers, which have no magic number. */
 export const isHeader = (block: Buffer): boolean =>
   block.length === BLOCK && block[0] !== 0 && parseInt(field(block, FIELDS.sum), 8) === sumOf(block);
 
-/** Adds up the header's bytes, with blanks in place of the checksum. */
+/** Adds up the header's bytes, with spaces in place of the checksum. */
 export function sumOf(header: Buffer): number {
   const summed = Buffer.from(header).fill(' ', FIELDS.sum.at, FIELDS.sum.at + FIELDS.sum.length);
   return summed.reduce((total, byte) => total + byte, 0);

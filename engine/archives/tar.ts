@@ -15,27 +15,27 @@ export interface RunningTar {
 }
 
 /**
- * By default, GNU tar reads and writes 10 KiB at a time, which takes more than twice as long. It also exits at the end of
- * an archive, and so breaks a stream whose own end comes later. Other versions ignore the variable.
+ * By default, GNU tar reads and writes 10 KiB at a time, which takes more than twice as long. It also exits at the
+ * end-of-archive marker, which breaks the pipe if more bytes follow. Other implementations of tar ignore TAR_OPTIONS.
  */
 const ENVIRONMENT = ['TAR_OPTIONS=--blocking-factor=256 --ignore-zeros', 'LC_ALL=C.UTF-8'];
 /** Exit code of GNU tar if files changed while they were read. */
 const CHANGED = 1;
-/** Errors after which tar is stopped. GNU tar would continue with the next file, which would fail too. */
+/** Errors after which tar is killed. GNU tar would continue with the next file, which would fail too. */
 const HOPELESS = /: (No space left on device|Disk quota exceeded|Read-only file system|Input\/output error)$/m;
-/** Characters kept of tar's messages, since there may be one for each file. */
+/** How much of tar's stderr is kept. There may be a message for every file. */
 const SAID_MAX = 10_000;
 /** Message about a file that was written only in part. */
 const PARTLY = /: Wrote only \d+ of \d+ bytes$/gm;
 
-/** With `mayChange`, it is no failure if files change while they are read. */
+/** Starts tar. With `mayChange`, files that change while they are read do not count as a failure. */
 export function runTar(args: readonly string[], { mayChange = false } = {}): RunningTar {
-  // It may be busy for hours, so it does not keep swarmd's priority.
+  // tar may be busy for hours, so it must not inherit swarmd's raised priority.
   const nice = getPriority() < 0 ? ['nice', '-n', String(-getPriority())] : [];
   const [program, ...words] = resetOomScore(['env', ...ENVIRONMENT, ...nice, 'tar', ...args]);
   const child = spawn(program, words, { stdio: 'pipe' });
   if (child.pid === undefined) {
-    // It has not started. In a process that can open no more files, it has no streams either.
+    // The spawn failed. If this process is out of file descriptors, the child has no streams either.
     const done = new Promise<void>((_, reject) => {
       child.on('error', (error) => reject(swarmError('TAR_FAILED', { detail: messageOf(error) })));
     });

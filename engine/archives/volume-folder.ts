@@ -1,7 +1,7 @@
 /**
- * Packs and unpacks the folders of volumes with this host's tar. An engine's archives lack access control
- * lists, extended attributes, holes and fractions of seconds. They also lack each file that the engine
- * could not read, without any error.
+ * Packs and unpacks the folders of volumes with this host's tar. The engine's own archives lack ACLs, extended
+ * attributes, sparse-file holes and sub-second timestamps. They also silently omit files that the engine could not
+ * read.
  */
 import { execFile } from 'node:child_process';
 import {
@@ -34,29 +34,28 @@ export interface EngineVolume {
   Driver: string;
   Mountpoint: string;
   Labels: Record<string, string> | null;
-  /** Options of the driver. They say where the data is, if not in a folder of the engine. */
+  /** Driver options. They locate the data if it is not in one of the engine's own folders. */
   Options: Record<string, string> | null;
 }
 
 const run = promisify(execFile);
 
-/** Attributes as containers see them. SELinux labels are left out, since they are those of the other host. */
+/**
+ * Preserves attributes as containers see them. SELinux labels are omitted, since they only apply to the source host.
+ */
 const KEPT = [
   ...['--numeric-owner', '--acls', '--xattrs'],
   ...['user.*', 'trusted.*', 'security.capability'].map((name) => `--xattrs-include=${name}`),
 ];
-/**
- * Leaves out the times of the last access and of the last change of the entry. The first changes with each
- * copy, and the second cannot be set.
- */
+/** Omits atime, which changes with each copy, and ctime, which cannot be restored. */
 const PACK = ['--format=pax', '--pax-option=delete=atime,delete=ctime', '--sparse', '--warning=no-file-ignored'];
 const UNPACK = ['--same-owner', '--same-permissions', '--warning=no-timestamp'];
 
-/** Whether the volume has a driver or options, so that other nodes may reach its data too. */
+/** Whether the volume has a non-local driver or driver options, in which case other nodes may reach its data too. */
 export const hasDriver = ({ Driver: driver, Options: options }: EngineVolume): boolean =>
   driver !== 'local' || Object.keys(options ?? {}).length > 0;
 
-/** Whether the volume is a folder of its own, and not mounted for each use, or a link to another disk. */
+/** Whether the volume is an ordinary folder: not mounted by a driver on each use, and not a symlink to another disk. */
 export const isPlain = (volume: EngineVolume): boolean =>
   !hasDriver(volume) && !lstatSync(volume.Mountpoint, { throwIfNoEntry: false })?.isSymbolicLink();
 
@@ -68,13 +67,14 @@ export const HOST_ROOT: Root = { uid: 0, gid: 0 };
 
 export interface Folder {
   path: string;
-  /** User and group on this host that are root in containers, if the engine remaps users. Undefined: root. */
+  /** The host's uid and gid that are root inside containers, if the engine remaps users. Otherwise undefined. */
   root: Root | undefined;
 }
 
 /**
- * Returns the volume's folder, or undefined if only the engine can reach it. `container`: any
- * container that the engine has. A volume whose name no other engine can have needs none.
+ * Returns the volume's folder, or undefined if only the engine can access it. `container` is the id of any container of
+ * the engine, and proves that the engine's paths are valid here. It may be omitted if no other engine can have a volume
+ * of this name.
  */
 export async function folderOf(
   engine: Pick<EngineClient, 'find'>,
@@ -100,11 +100,11 @@ async function infoOf(engine: Pick<EngineClient, 'find'>): Promise<Info> {
   throw swarmError('ENGINE_REFUSED', { action: 'GET /info', detail: 'the engine does not describe itself' });
 }
 
-/** If swarmd runs in a container, the engine's paths may lead to nothing, or to folders of another engine. */
+/** If swarmd runs in a container, the engine's paths may not exist here, or may belong to another engine. */
 const has = ({ DockerRootDir: dir = '' }: Info, container: string): boolean =>
   existsSync(join(dir, 'containers', container));
 
-/** Whether the folders of the engine that has this container are on this host. */
+/** Whether the data folder of the engine that owns this container is accessible on this host. */
 export const isLocal = async (engine: Pick<EngineClient, 'find'>, container: string): Promise<boolean> =>
   has(await infoOf(engine), container);
 
@@ -112,8 +112,9 @@ export const isLocal = async (engine: Pick<EngineClient, 'find'>, container: str
 const USERS = 65_536;
 
 /**
- * Makes tar write the users of containers instead of this host's, which no other node knows. Archives
- * of an engine contain the host's. With `there`, it writes them as the host with that root knows them.
+ * Returns arguments that make tar write the uids and gids that containers see, instead of this host's remapped ids,
+ * which no other node knows. (An engine's archives contain the host's ids.) With `targetRoot`, tar writes the ids of
+ * the host with that remapping. `remove` deletes the temporary map files.
  */
 function ownersOf({ root = HOST_ROOT }: Folder, there = HOST_ROOT): { args: string[]; remove: () => void } {
   if (root.uid === there.uid && root.gid === there.gid) return { args: [], remove: () => undefined };
@@ -132,8 +133,8 @@ async function hasGnuTar(): Promise<boolean> {
 }
 
 /**
- * Returns an archive of the folder. If data is missing, it ends with the reason. `mayChange`: files may change while
- * they are read. `check` rejects if the whole archive is useless.
+ * Returns an archive of the folder. An incomplete archive ends with a block that holds the error message. `mayChange`:
+ * files may change while they are read. `check` runs at the end, and rejects if the archive must not be used.
  */
 export function packed(
   folder: Folder,
@@ -147,8 +148,8 @@ export function packed(
 }
 
 /**
- * Yields an archive of the entries in `paths`, each of which ends with a zero byte. A folder comes without its content.
- * `root`: that of the host that unpacks it. `mayChange`: entries may change or vanish meanwhile. Throws TAR_FAILED.
+ * Yields an archive of the NUL-terminated `paths`, without recursing into folders. `root`: the remapped root user of
+ * the host that unpacks the archive. `mayChange`: entries may change or vanish meanwhile. Throws TAR_FAILED.
  */
 export async function* packList(
   folder: Folder,
@@ -170,7 +171,9 @@ export async function* packList(
   }
 }
 
-/** Returns the archive from `source`. It ends when `whole` resolves. If that rejects, it ends with the reason. */
+/**
+ * Passes `source` through, and ends when `completion` resolves. If it rejects, a last block holds the error message.
+ */
 export function endedBy(source: Readable, whole: Promise<void>): Readable {
   const archive = new PassThrough();
   source.pipe(archive, { end: false });
@@ -195,16 +198,16 @@ export async function unpackInto(folder: string, archive: Readable, clock: Clock
 }
 
 /**
- * Waits until the data in a folder is on the disk, since the other copy may be removed next. Without `folder`, waits
- * for all data of this host, since only the engine knows where its volumes are. That never ends if the server of a
- * network mount is gone, so there is a time limit.
+ * Waits until a folder's data is on the disk, since the other copy of the data may be removed next. Without `folder`,
+ * syncs every file system of this host, since only the engine knows where its volumes are. That hangs if the server of
+ * a network mount is gone, hence the timeout.
  */
 export async function flush(clock: Clock, folder?: string): Promise<void> {
   const syncing = run('sync', folder === undefined ? [] : ['-f', folder]);
   let cancel: Cancel = () => undefined;
   const late = new Promise<never>((_, reject) => {
     cancel = clock.after(limits.disk_flush_ms, () => {
-      syncing.child.kill('SIGKILL'); // while it waits for a server, it does not even end then
+      syncing.child.kill('SIGKILL'); // even this fails while sync waits for a server
       reject(new Error(slowness(folder)));
     });
   });
@@ -234,7 +237,7 @@ function slowness(folder: string | undefined): string {
   return `sync has not finished within ${minutes} minutes. Check the disks and the network mounts of the node${which}`;
 }
 
-/** Swaps the two folders for good, or leaves both where they were. */
+/** Durably swaps the two folders, or leaves both where they were. */
 export async function exchange(made: string, place: string, clock: Clock): Promise<void> {
   swap(made, place);
   try {
@@ -264,8 +267,8 @@ function swap(made: string, place: string): void {
 }
 
 /**
- * Completes or reverts an exchange that a power failure has interrupted. The old data returns,
- * unless all new data is in its place.
+ * Completes or reverts an `exchangeFolders` that a power failure has interrupted. The old data is restored, unless the
+ * new data is already in place.
  */
 export async function recoverExchange(place: string): Promise<void> {
   const aside = asideOf(place);
@@ -274,6 +277,7 @@ export async function recoverExchange(place: string): Promise<void> {
   else renameSync(aside, place);
 }
 
+/** Returns where the old data is kept during a swap. */
 const asideOf = (folder: string): string => `${folder}.aside`;
 
 function fail(action: string, error: unknown): never {

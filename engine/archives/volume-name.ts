@@ -1,12 +1,12 @@
-/** Checks names of volumes before a copy, since the errors that they would cause later do not show the reason. */
+/** Validates volume names before a copy, since the errors that a bad name would cause later do not show the cause. */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 
 /** The engine's local driver makes a folder with this name, so it has at most 255 characters. */
 const NEW_NAME = /^[a-zA-Z0-9][\w.-]{0,254}$/;
-/** In the URL of a request, such a name leads to another route. */
+/** In a request URL, a name that looks like a path would select another API route. */
 const PATH = /\/|^\.\.?$/;
 
-/** Throws INVALID_FIELD for a path. Allows all other names, since a plugin's volume may have any. */
+/** Throws INVALID_FIELD for a path. Allows all other names, since the volumes of plugins may have any name. */
 export function checkVolumeName(name: string): void {
   if (PATH.test(name)) throw invalid(name, 'only whole volumes are copied, so name one without a path');
 }

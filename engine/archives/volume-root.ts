@@ -1,6 +1,6 @@
 /**
- * Opens archives that users provide, and finds the first entry. It is needed since engines do not apply the owner and
- * mode of "./" to the folder into which they unpack.
+ * Opens a user's archive of a volume, and extracts its root entry "./". Engines do not apply the owner and mode of "./"
+ * to the folder into which they unpack, so that entry must be unpacked separately. Also detects incomplete archives.
  */
 import { pipeline, Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
@@ -9,7 +9,7 @@ import { GZIP, peek } from './peek.js';
 import { numberIn } from './tar-entries.js';
 import { BLOCK, field, FIELDS, isHeader, sumOf } from './tar-header.js';
 
-/** Types of entries with more attributes of the next entry, such as a large user id, or of all entries. */
+/** Type flags of pax headers, which hold extra attributes (such as a large uid) of the next entry or of all entries. */
 const EXTENDED = ['x', 'g'];
 const FOLDER = '5';
 /** Enough for the first entry, even with many attributes. */
@@ -19,14 +19,11 @@ const NO_TAR =
   'it is no .tar or .tar.gz file. Unpack any other compression on the way: bzip2 -dc FILE | swarm volume cp - NODE:VOLUME';
 
 export interface Opened {
-  /** The whole archive, as a tar file without compression. */
+  /** The whole archive, as an uncompressed tar file. */
   plain: Readable;
-  /**
-   * A tar file with only the archive's folder "./", under the requested name. Undefined if the archive
-   * does not begin with that folder.
-   */
+  /** A tar file with only the entry "./", renamed to `rootName`. Undefined if the archive does not begin with "./". */
   root: Buffer | undefined;
-  /** Name of another folder that the archive begins with, such as "data/". Otherwise "". */
+  /** If the archive begins with a folder other than "./", its name, such as "data/". Otherwise "". */
   folder: string;
 }
 
@@ -63,7 +60,7 @@ function renamed(header: Buffer, name: string): Buffer {
 
 const REASON = 'incomplete: ';
 
-/** Returns a block for the end of an archive in which data is missing. */
+/** Returns the block that ends an incomplete archive, and tells the receiver why data is missing. */
 export function endWithReason(reason: string): Buffer {
   const block = Buffer.alloc(BLOCK);
   block.write(`${REASON}${reason}`);
@@ -71,8 +68,8 @@ export function endWithReason(reason: string): Buffer {
 }
 
 /**
- * Passes an archive on, and throws at its end if it is incomplete. A complete one ends with a block of zeros. Engines
- * do not notice an archive that was cut between two files.
+ * Passes an archive through, and throws at its end unless it is complete, i.e. ends with a block of zeros. Engines do
+ * not notice an archive that was truncated between two files.
  */
 export async function* untilEnd(archive: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   let end: Buffer = Buffer.alloc(0);

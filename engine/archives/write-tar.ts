@@ -1,4 +1,4 @@
-/** Writes a tar file as a stream of Node.js. The streams of tar-stream are those of streamx. */
+/** Writes a tar file as a Node.js stream. The tar-stream package uses streamx streams, which behave differently. */
 import { PassThrough, type Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { pack, type Header, type Pack } from 'tar-stream';
@@ -6,7 +6,7 @@ import { pack, type Header, type Pack } from 'tar-stream';
 export type EntryHeader = Partial<Header> & Pick<Header, 'name'>;
 type Content = AsyncIterable<Buffer> | Iterable<Buffer>;
 
-/** Resolves when the entry is written. Rejects if the content breaks, or has another size than the header says. */
+/** Resolves when the entry is written. Rejects if the content stream fails, or its size differs from the header's. */
 export type AddEntry = (header: EntryHeader, content?: Content) => Promise<void>;
 
 export interface PlainFile {
@@ -25,7 +25,7 @@ export const textFile = (name: string, text: string): PlainFile => ({
 });
 
 const NO_TIME = new Date(0);
-/** POSIX has larger sizes only in a pax header. Without one, tar-stream would rely on an extension of GNU. */
+/** POSIX needs a pax header for larger sizes. Without one, tar-stream would use a GNU extension. */
 const PLAIN_SIZE_MAX = 0o77777777777;
 
 /** Like `writeEntries`, for files that have only a name and content. */
@@ -37,14 +37,14 @@ export function writeTar(write: (add: AddFile) => Promise<void>): Readable {
   );
 }
 
-/** Returns the tar file, which ends when `write` resolves, and breaks with its error. */
+/** Returns the tar stream. It ends when `write` resolves, and is destroyed with the error if `write` rejects. */
 export function writeEntries(write: (add: AddEntry) => Promise<void>): Readable {
   const packing = pack();
   const result = new PassThrough();
   const written = write((header, content = []) => addEntry(packing, header, content))
     .then(() => packing.finalize())
     .catch((error: Error) => result.destroy(error));
-  // The `pipe` of streamx would break the result before `write` has cleaned up and given its own error.
+  // streamx's `pipe` would destroy the result before `write` has cleaned up and thrown its own error.
   packing.on('error', (error) => void written.then(() => result.destroy(error)));
   packing.on('data', (piece) => {
     if (!result.write(piece)) packing.pause();
@@ -56,7 +56,7 @@ export function writeEntries(write: (add: AddEntry) => Promise<void>): Readable 
 function addEntry(packing: Pack, header: EntryHeader, content: Content): Promise<void> {
   return new Promise((resolve, reject) => {
     const writing = packing.entry(header, (error) => {
-      if (!error) resolve(); // otherwise the pipeline has the cause
+      if (!error) resolve(); // on an error, the pipeline rejects with the cause
     });
     // streamx has all that `pipeline` uses, but its types differ from those of Node.js.
     pipeline(content, writing as unknown as NodeJS.WritableStream).catch(reject);

@@ -1,4 +1,4 @@
-/** Answers and errors in the form of the Docker Engine API. */
+/** Responses and errors in the format of the Docker Engine API. */
 import { ServerResponse, type IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { CODE_HEADER, type ErrorCode, type SwarmError } from '../../lib/errors.js';
@@ -8,7 +8,7 @@ export interface Answer {
   status: number;
   /** Sent as JSON; undefined: no body. */
   body?: unknown;
-  /** Code of a refusal. It is sent as a header, by which our own commands recognize some refusals. */
+  /** The error code. It is sent as a header, from which our CLI recognizes some errors. */
   code?: ErrorCode;
 }
 
@@ -26,7 +26,7 @@ export function send(response: ServerResponse, { status, body, code }: Answer): 
     .end(text);
 }
 
-/** Creates the response to a request for an upgrade that does not happen. The connection serves no further requests. */
+/** Creates the HTTP response to an upgrade request that is declined. The connection serves no further requests. */
 export function responseOn(stream: Duplex, request: IncomingMessage): ServerResponse {
   const response = new ServerResponse(request);
   response.shouldKeepAlive = false;
@@ -35,7 +35,7 @@ export function responseOn(stream: Duplex, request: IncomingMessage): ServerResp
   return response;
 }
 
-/** Statuses of refusals that Docker's managers begin with "rpc error". Scripts look for that. */
+/** gRPC statuses whose messages start with "rpc error" in Docker Swarm. Scripts match on that prefix. */
 const SAID_BY_MANAGERS = new Set(['INVALID_ARGUMENT', 'ALREADY_EXISTS', 'FAILED_PRECONDITION']);
 /** Errors that this API finds before it calls a manager. */
 const SAID_BY_THE_API: ReadonlySet<string> = new Set<ErrorCode>([
@@ -57,10 +57,10 @@ const ofPayloads = (message: string): string =>
     .replace(/^name conflicts with an existing object: (?=secret |config )/, '')
     .replace(/^(only updates to Labels are allowed): .*/s, '$1');
 
-/** Returns the error in Docker's form. `isManagers`: the cluster refused the request, not this host. */
+/** Returns the error in Docker's format. `isFromManager`: the cluster rejected the request, not this host. */
 export function errorAnswer(error: SwarmError, isManagers: boolean): Answer {
   const { grpcStatus, httpStatus: status, message, code } = error;
-  // Clients look for this ending, and try again.
+  // Clients match on the end of this message, and retry.
   if (code === 'OUT_OF_DATE')
     return { status, code, body: { message: 'rpc error: code = Unknown desc = update out of sequence' } };
   const isPrefixed = isManagers && !SAID_BY_THE_API.has(code) && SAID_BY_MANAGERS.has(grpcStatus) && status !== 503;

@@ -8,7 +8,7 @@ export const bodyTooLarge = (): Error =>
 
 /** Reads the body of a request. Rejects with BODY_TOO_LARGE, and with CANCELLED if the client disconnects. */
 export function readBytes(request: IncomingMessage): Promise<Buffer> {
-  // The events take half as long as an iterator, which matters for short bodies.
+  // Listening to events takes half as long as an async iterator, which matters for short bodies.
   return new Promise((resolve, reject) => {
     const cancel = (): void => reject(swarmError('CANCELLED', { why: 'the client has gone' }));
     if (request.destroyed) return cancel();
@@ -17,7 +17,7 @@ export function readBytes(request: IncomingMessage): Promise<Buffer> {
     request.on('data', (part: Buffer) => {
       length += part.length;
       if (length <= limits.message_bytes_max) return void parts.push(part);
-      parts.length = 0; // the rest is read too, since clients only read the answer after it
+      parts.length = 0; // keep draining: clients read the response only after sending everything
       reject(bodyTooLarge());
     });
     request.on('end', () => resolve(Buffer.concat(parts)));
@@ -37,8 +37,8 @@ export function parseJson(bytes: Buffer): unknown {
 }
 
 /**
- * The same for a body that the engine gets too. Returns undefined for invalid JSON, since clients know the engine's
- * words for that. JSON beyond our limits may be valid for the engine, so it is refused here.
+ * Parses a body that is also forwarded to the engine. Returns undefined for invalid JSON, so that the client gets the
+ * engine's familiar error. JSON beyond our limits may be valid for the engine, so it is rejected here.
  */
 export function parseForEngine(bytes: Buffer, parse: (text: string) => unknown = JSON.parse): unknown {
   const text = bytes.toString();

@@ -1,9 +1,10 @@
-/** Rewrites commands in messages, so that users of the Docker API can type them. */
+/** Rewrites the `swarm` commands quoted in messages as `docker` commands, for users of the Docker API. */
 
-/** Our options that Docker's command of the same name lacks. */
+/** Our flags that Docker's command of the same name lacks, separated by spaces. */
 const ofServices =
   'accept-older-data annotation auto-update autoscale canary cgroup-parent cgroupns device device-cgroup-rule domainname gpus ipc keep-logs on-loss pid privileged pull quorum rebalance runtime schedule security-opt shared-volume shm-size sticky storage-opt userns';
 const ofHosts = 'allow api api-name engine host metrics no-service state-dir ui ui-cert ui-key ui-name ui-proxy yes';
+/** The commands that Docker has too, each with those of our flags that Docker lacks. */
 const shared: Readonly<Record<string, string>> = {
   ca: '',
   init: `${ofHosts} defaults encryption ipv6 keep-logs keep-logs-size on-loss`,
@@ -47,7 +48,7 @@ function verbs(noun: string, names: string): [command: string, options: string][
   return names.split(' ').map((name) => [`${noun} ${name}`, '']);
 }
 
-/** Whether Docker has this command with all of its options. `command` does not contain the first word, "swarm". */
+/** Whether Docker has this command and all flags that it uses. `command` is given without the leading "swarm". */
 function isDockers(command: string): boolean {
   const [first = '', second = ''] = command.split(' ');
   const lacking = shared[first] ?? shared[`${first} ${second}`];

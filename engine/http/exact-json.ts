@@ -1,18 +1,21 @@
 /**
- * JSON whose whole numbers are never rounded. Engines send and accept numbers of 64 bits, such as limits that mean "no
- * limit", and other programs refuse them when they come back rounded. Takes time in proportion to the text.
+ * Parses and writes JSON without rounding large integers. Engines use 64-bit numbers, e.g. for limits that mean "no
+ * limit", and other programs reject them if they come back rounded. Runs in linear time.
  */
 import { endOfString } from './json-limits.js';
 
-/** JSON has only one spelling for this character, so no string can hide that it begins with it. */
+/**
+ * Marks a string that stands for a large integer. JSON has only one spelling for this character, so every string that
+ * starts with it is detected.
+ */
 const MARK = '\\u0000';
-/** Whole numbers with fewer digits are exact in JavaScript. */
+/** Integers with fewer digits are exact in JavaScript. */
 const LONG_DIGITS = 16;
 const WHOLE = /^-?[1-9]\d*$/;
 
 /**
- * Parses JSON for `exactText`. Long numbers become strings with a mark. Strings that begin with the mark get a second
- * one. Throws SyntaxError.
+ * Parses JSON for `stringifyExactJson`. Large integers become strings that start with MARKER. Real strings that start
+ * with MARKER are escaped with a second one. Throws SyntaxError.
  */
 export function parseExact(text: string): unknown {
   const marked = replaceTokens(text, (start, end) => {
@@ -20,12 +23,13 @@ export function parseExact(text: string): unknown {
       return text.startsWith(MARK, start + 1) ? `"${MARK}${text.slice(start + 1, end)}` : undefined;
     if (end - start < LONG_DIGITS) return undefined;
     const number = text.slice(start, end);
-    // A number in the place of a key must stay invalid.
+    // A number used as a key must stay invalid, so it is not quoted.
     return WHOLE.test(number) && !isBeforeColon(text, end) ? `"${MARK}${number}"` : undefined;
   });
   return JSON.parse(marked);
 }
 
+/** Serializes a value from `parseExactJson`, and restores its large integers. */
 export function exactText(value: unknown): string {
   const text = JSON.stringify(value);
   return replaceTokens(text, (start, end) => {
@@ -36,7 +40,7 @@ export function exactText(value: unknown): string {
   });
 }
 
-/** Replaces each string and number for which `replace` returns a text. */
+/** Replaces each string or number token for which `replace` returns a replacement. */
 function replaceTokens(text: string, replace: (start: number, end: number) => string | undefined): string {
   let result = '';
   let copied = 0;

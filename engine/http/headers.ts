@@ -1,4 +1,4 @@
-/** Headers of messages that this API passes on. */
+/** Helpers for the headers of proxied HTTP messages. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { swarmError } from '../../lib/errors.js';
 
@@ -23,7 +23,7 @@ const FRAMING: ReadonlySet<string> = new Set(['content-length', 'transfer-encodi
 /** The length of a body in bytes, or "chunked" if it is not known in advance. */
 export type Framing = number | 'chunked';
 
-/** Returns how the client has framed its body. Throws BODY_UNREADABLE for a coding that we cannot remove. */
+/** Returns how the client has framed its body. Throws BODY_UNREADABLE for an unsupported transfer coding. */
 export function framingOf({ headers }: IncomingMessage): Framing {
   const { 'content-length': length = '0', 'transfer-encoding': coding = '' } = headers;
   if (coding === '') return Number(length);
@@ -32,9 +32,9 @@ export function framingOf({ headers }: IncomingMessage): Framing {
 }
 
 /**
- * Returns the headers for a request that passes on another one. They always state the framing: Node.js adds none for
- * GET, HEAD, DELETE and OPTIONS, and the engine would read the body as another request, which nobody has checked.
- * `kept`: hop-by-hop headers that are passed on too. A header may occur several times, as BuildKit's do.
+ * Returns the headers with which to forward a request. They always state the framing: Node.js adds none for GET, HEAD,
+ * DELETE and OPTIONS, and the engine would read the body as a second, unchecked request (request smuggling).
+ * `keptHopByHop`: hop-by-hop headers to forward too. A header may occur several times, as BuildKit's do.
  */
 export function passedOn(
   { rawHeaders }: IncomingMessage,
@@ -56,12 +56,10 @@ export function passedOn(
   );
 }
 
-/**
- * Whether the client asks for another protocol. An offer of HTTP/2 does not count: some clients add it to everything.
- */
+/** Whether the client requests a protocol upgrade. h2c does not count: some clients offer it on every request. */
 export const offersProtocol = ({ headers: { upgrade = '' } }: IncomingMessage): boolean => !/^(h2c)?$/i.test(upgrade);
 
-/** Replaces our headers by those of another answer. `without`: names in lower case. */
+/** Copies another response's end-to-end headers, replacing ours of the same name. `excluded`: names in lower case. */
 export function setHeaders(
   response: ServerResponse,
   rawHeaders: readonly string[],
@@ -75,12 +73,12 @@ export function setHeaders(
   for (const [name, value] of own) response.appendHeader(name, value);
 }
 
-/** Returns the first lines of a message, for connections that no HTTP library writes to. */
+/** Formats the start line and headers of a message, for writing to a raw connection. */
 export function headText(first: string, headers: readonly (readonly [name: string, value: string])[]): string {
   return [first, ...headers.map(([name, value]) => `${name}: ${value}`), '', ''].join('\r\n');
 }
 
-/** Returns the request's first lines without its offer to switch to another protocol. */
+/** Formats the request line and headers, without the headers that request an upgrade. */
 export function withoutOffer({ method, url, httpVersion, rawHeaders }: IncomingMessage): string {
   const headers = pairs(rawHeaders).filter(([name]) => !/^(connection|upgrade|http2-settings)$/i.test(name));
   return headText(`${method} ${url} HTTP/${httpVersion}`, headers);

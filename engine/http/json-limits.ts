@@ -1,4 +1,4 @@
-/** Looks at the text of JSON before it is parsed, in one pass. The text may be invalid. */
+/** Checks the limits of JSON text in one pass, before it is parsed. The text may be invalid JSON. */
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 

@@ -1,15 +1,15 @@
 /**
- * Limits what one HTTP connection can cost. A client may send requests without waiting for the answers (RFC 9112,
- * 9.3.2). Node.js starts all of them at once: thousands from one packet, each with its answer in memory.
+ * Limits the cost of HTTP pipelining, where a client sends requests without waiting for the responses (RFC 9112,
+ * 9.3.2). Node.js starts all of them at once: thousands from one packet, each with its response in memory.
  */
 import { ServerResponse, type IncomingMessage, type RequestListener, type ServerOptions } from 'node:http';
 import type { Socket } from 'node:net';
 import { atEndOfTurn } from '../../lib/clock.js';
 
-/** Returns the options of a server that closes a connection on which more than `most` requests wait. */
+/** Returns server options that close a connection on which more than `maxPending` requests are queued. */
 export function limitPipelining(most: number): ServerOptions {
   const unanswered = new WeakMap<Socket, number>();
-  // Counts here and not in a listener, which misses the requests that Node.js refuses by itself. They wait too.
+  // Counts here, since a request listener would miss the requests that Node.js rejects itself, which are queued too.
   class CountedResponse<Request extends IncomingMessage> extends ServerResponse<Request> {
     constructor(...args: [Request]) {
       super(...args); // Node.js passes more than its types say
@@ -23,7 +23,7 @@ export function limitPipelining(most: number): ServerOptions {
   return { ServerResponse: CountedResponse };
 }
 
-/** Returns a listener that begins an answer only when all earlier ones on its connection are sent. */
+/** Wraps a listener, so that a request is handled only after all earlier responses on its connection were sent. */
 export const inOrder =
   (answer: RequestListener): RequestListener =>
   (request, response) => {
@@ -31,6 +31,6 @@ export const inOrder =
       if (!request.socket.destroyed) answer(request, response);
     };
     if (response.socket) begin();
-    // A response gets the socket while the one before it finishes, whose listeners must run first.
+    // A response gets the socket while the previous response is finishing, whose listeners must run first.
     else response.once('socket', () => atEndOfTurn(begin));
   };

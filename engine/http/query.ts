@@ -1,10 +1,10 @@
-/** Reads the query of a request, in all forms that Docker's clients use. */
+/** Parses the query parameters of a request, in all forms that Docker's clients use. */
 import { swarmError } from '../../lib/errors.js';
 
 /** The values that a list is filtered by, for each key. */
 export type Filters = Record<string, { values: string[] }>;
 
-/** Values that mean false. All others mean true, such as `1`, `true` and `True` of the SDKs. */
+/** Values that mean false. All others mean true, such as `1`, `true` and `True` from the various SDKs. */
 const UNSET: ReadonlySet<string> = new Set(['', '0', 'no', 'false', 'none']);
 
 export function flag(query: URLSearchParams, name: string): boolean {

@@ -1,16 +1,17 @@
-/** Waits for an engine's answer, on a new connection or on one that was kept open. */
+/** Sends a request to an engine, and retries it if a keep-alive connection turns out to be closed. */
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 
 export interface Reply {
   answer: IncomingMessage;
-  /** The connection after it has switched from HTTP, with the data that has already arrived. */
+  /** The raw connection after a protocol upgrade, including the data that has already arrived. */
   stream?: Duplex;
 }
 
 /**
- * Returns the engine's answer. A kept connection may close just when a request is sent on it. If `isRepeatable`,
- * the request is then sent again, unless `guard` rejects: the engine may have closed it because it stops.
+ * Returns the engine's response. A keep-alive connection may close just as a request is sent on it. If `isRepeatable`,
+ * the request is then sent again, unless `guard` rejects: the engine may have closed the connection because it is
+ * stopping.
  */
 export async function replyTo(
   send: () => ClientRequest,

@@ -5,7 +5,7 @@ import { splitVersion } from '../versions.js';
 export interface Target {
   /** Node in the prefix `/node/REF`. Undefined if the request is for this host. */
   node: string | undefined;
-  /** API version of the client. Undefined if it names none. */
+  /** The minor API version that the client requests. Undefined if the path has no version. */
   asked: number | undefined;
   /** Decoded path without the version, such as "/services/web". */
   path: string;
@@ -17,10 +17,10 @@ export interface Target {
   query: URLSearchParams;
 }
 
-/** Matches an address that lacks the name: clients append the API version, or `_ping`. */
+/** Matches `/node/` without a node name, followed directly by what clients append: the API version, or `_ping`. */
 const NAMELESS = /^\/node\/(v\d+\.\d+\/|_ping$)/;
 
-/** Matches paths that stay the same when they are decoded, cleaned and encoded. */
+/** Matches paths that stay the same when they are decoded, normalized and encoded. */
 const PLAIN = /^(\/[\w-][\w.-]*)+$/;
 
 /** Throws VERSION_REFUSED, BODY_UNREADABLE. */
@@ -47,7 +47,7 @@ function decoded(pathname: string): string {
   }
 }
 
-/** Removes empty steps, "." and "..". Engines answer them with a redirect to the clean path. */
+/** Resolves empty, "." and ".." segments. Engines would respond to them with a redirect to the normalized path. */
 function cleaned(path: string): string {
   const steps: string[] = [];
   for (const step of path.split('/')) {

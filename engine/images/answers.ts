@@ -1,4 +1,7 @@
-/** Reads an engine's answers about an image: on which hosts it runs, and whether it was loaded. */
+/**
+ * Interprets an engine's responses about an image: on which platforms it runs, and whether it was loaded. A "build" is
+ * the variant of an image for one platform.
+ */
 import { swarmError } from '../../lib/errors.js';
 
 /** Fields of GET /images/{name}/json?manifests=1. Only engines that keep images in containerd list manifests. */
@@ -14,7 +17,7 @@ export interface InspectedImage {
   }[];
 }
 
-/** In the words of images: "linux", "arm", "v7". */
+/** In OCI terms: "linux", "arm", "v7". */
 export interface ImagePlatform {
   os: string;
   architecture: string;
@@ -23,9 +26,9 @@ export interface ImagePlatform {
 
 export interface Host {
   os: string;
-  /** In the words of the kernel: "armv7l". */
+  /** As the kernel names it: "armv7l". */
   architecture: string;
-  /** The architectures that it emulates, in the words of images. Undefined: it does not say, as older versions. */
+  /** The OCI names of the architectures that the host emulates. Undefined if unknown, as on nodes of older versions. */
   emulated: readonly string[] | undefined;
 }
 
@@ -41,14 +44,14 @@ export const hostOf = (description: Described | null): Host => ({
   emulated: description?.emulation?.architectures,
 });
 
-/** The part of an image for one platform. */
+/** A build: the variant of an image for one platform. */
 export interface Build {
   platform: ImagePlatform;
-  /** The engine shows this one unless it is asked for another. */
+  /** The engine shows this build unless a request names another platform. */
   isDefault: boolean;
   /** The image lists other platforms too, whether the engine has them or not. */
   isOneOfSeveral?: boolean;
-  /** Its layers are not unpacked. The engine has not needed them yet, has failed at it, or lacks some. */
+  /** The layers are not unpacked: the engine has not needed them yet, has failed to unpack them, or lacks some. */
   isPacked: boolean;
 }
 
@@ -68,19 +71,22 @@ export function buildsOf(image: InspectedImage): Build[] {
 }
 
 /**
- * Whether the engine has the image's name, but not all of its layers. Only one with containerd accepts that. A manifest
- * without `ImageData` is an attestation.
+ * Whether the engine has the image's name, but not all of its layers. Only engines with the containerd image store
+ * allow that. A manifest without `ImageData` is an attestation.
  */
 export const isIncomplete = ({ Manifests }: InspectedImage): boolean =>
   Manifests?.length ? !Manifests.some(({ Available, ImageData }) => Available && ImageData) : false;
 
-/** The answer may come from a worker, which can send anything. */
+/** The response may come from a worker, so its values are untrusted. */
 function platformOf({ os, architecture, variant }: Partial<Record<keyof ImagePlatform, unknown>>): ImagePlatform {
   const word = (value: unknown): string => (typeof value === 'string' ? value : '');
   return { os: word(os), architecture: word(architecture), variant: word(variant) };
 }
 
-/** The architectures that a processor runs without emulation, its own first. Others have the same name in images. */
+/**
+ * By the kernel's name: the OCI architectures that run without emulation, best first. Architectures that are not listed
+ * have the same name in both.
+ */
 const ARCHITECTURES: readonly (readonly [kernel: RegExp, images: readonly string[]])[] = [
   [/^(x86_64|amd64)$/, ['amd64', '386']],
   [/^(aarch64|arm64)$/, ['arm64', 'arm']],
@@ -93,7 +99,7 @@ const ARCHITECTURES: readonly (readonly [kernel: RegExp, images: readonly string
 const architecturesOf = ({ architecture }: Host): readonly string[] =>
   ARCHITECTURES.find(([kernel]) => kernel.test(architecture))?.[1] ?? [architecture];
 
-/** How a host runs a build. `perhaps`: only with an emulator, and the host does not say which it has. */
+/** How a host runs a build. `perhaps`: it needs an emulator, and the host does not report which emulators it has. */
 export type Runs = 'natively' | 'emulated' | 'perhaps';
 
 export interface Choice {
@@ -101,7 +107,7 @@ export interface Choice {
   runs: Runs;
 }
 
-/** What the image or the host leaves open suits everything. */
+/** An empty value, from the image or the host, matches everything. */
 const isAlike = (a: string, b: string): boolean => a === b || a === '' || b === '';
 
 /** Returns the build that suits the host best: a native one before an emulated one. */
@@ -126,15 +132,15 @@ function nativeBuild(builds: readonly Build[], host: Host): Build | undefined {
 }
 
 /**
- * Whether the engine may have failed to unpack the build. Only loading it again shows that. When engines load an image
- * they unpack only native builds, so others are packed until their first container.
+ * Whether the engine may have failed to unpack the build, which only loading it again would reveal. Engines unpack only
+ * native builds when they load an image, so other builds stay packed until their first container.
  */
 export const mayBeBroken = ({ build, runs }: Choice): boolean => build.isPacked && runs === 'natively';
 
 /** Returns the platform for which an image for this host is built. */
 export function nativePlatform(host: Host): ImagePlatform {
   const [architecture = ''] = architecturesOf(host);
-  // Images for 32 bits end with version 7.
+  // v7 is the highest variant of 32-bit ARM images.
   const version = Math.min(Number(/^armv(\d+)/.exec(host.architecture)?.[1] ?? 0), 7);
   return { os: host.os, architecture, variant: version > 0 ? `v${version}` : '' };
 }
@@ -143,22 +149,22 @@ export function nativePlatform(host: Host): ImagePlatform {
 export const platformText = ({ os, architecture, variant }: ImagePlatform): string =>
   [os, architecture, variant].filter(Boolean).join('/');
 
-/** Says why none of the builds is native. */
+/** Explains why none of the builds is native to the host. */
 export function otherPlatform(builds: readonly Build[], host: Host): string {
   const names = builds.map(({ platform }) => platformText(platform));
   return `the image is for ${[...new Set(names)].join(', ')}, but the node is ${host.os}/${host.architecture}`;
 }
 
 /**
- * Returns the query of GET /images/{name}/get for the build. Engines without containerd load only one from an archive.
- * An export that names no platform prefers that of the engine's machine, even if only another one was pulled.
+ * Returns the query of GET /images/{name}/get for the build. Engines without containerd load only one build from an
+ * archive. An export without a platform prefers the engine's native platform, even if only another one was pulled.
  */
 export const exportQuery = ({ platform, isDefault, isOneOfSeveral }: Build) =>
   isDefault && !isOneOfSeveral ? {} : { platform };
 
 /**
- * Throws ENGINE_REFUSED if the answer to POST /images/load reports an error. Its status is 200 anyway, and its body is
- * a series of JSON objects. With containerd, an image that cannot be unpacked even counts as loaded.
+ * Throws ENGINE_REFUSED if the response to POST /images/load reports an error. Its status is 200 even then, and its
+ * body is a series of JSON objects. With containerd, an image that cannot be unpacked even counts as loaded.
  */
 export function checkLoaded(answer: string): void {
   const quoted =

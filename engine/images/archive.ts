@@ -1,6 +1,7 @@
 /**
- * Reads what `docker save` writes. Docker 20.10 has ID/layer.tar and ID.json, and a link for a layer that occurs twice.
- * From Docker 25 on, and with containerd, both are in blobs/sha256/. All write manifest.json, often after the layers.
+ * Reads the archives that `docker save` writes. Docker 20.10 stores layers as ID/layer.tar and configurations as
+ * ID.json, with a link for a layer that occurs twice. From Docker 25 on, and with containerd, both are in
+ * blobs/sha256/. All versions write manifest.json, often after the layers.
  */
 import { posix } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -11,7 +12,7 @@ import { tarEntries, TYPES, type TarEntry } from '../archives/tar-entries.js';
 export const MANIFEST = 'manifest.json';
 const PART = /^(blobs\/sha256\/[0-9a-f]{64}|[0-9a-f]{64}(\.json|\.tar|\/layer\.tar))$/;
 
-/** An image of an archive. `Part` is what the reader has made of a file. */
+/** An image in an archive. `Part` is what the caller's `read` function returns for a configuration or layer file. */
 export interface SavedImage<Part> {
   names: string[];
   config: Part;

@@ -1,7 +1,7 @@
 /**
- * Rewrites the archive of an image for POST /images/load, so that it can set only names that the caller may use.
- * Engines take names from manifest.json, index.json or repositories, and each parses them in its own way. So nothing of
- * these is passed on: the engine gets layers and configurations as plain files, and last a manifest of our own.
+ * Rewrites an image archive for POST /images/load, so that it can set only image names that the caller may use. Engines
+ * take names from manifest.json, index.json or repositories, and each engine parses them differently. So none of these
+ * files is forwarded: the engine gets the layers and configurations as regular files, followed by our own manifest.
  */
 import type { Readable } from 'node:stream';
 import { swarmError } from '../../lib/errors.js';
@@ -9,8 +9,9 @@ import { textFile, writeTar } from '../archives/write-tar.js';
 import { MANIFEST, readImageArchive } from './archive.js';
 
 /**
- * Returns the new archive. It breaks before its manifest with the error of `checkName`, with that of `archive`, or with
- * ARCHIVE_UNREADABLE. `archive` is then no longer read, but stays open, so that its sender can still get an answer.
+ * Returns the new archive. It fails before its manifest is written, with the error of `checkName` or of `archive`, or
+ * with ARCHIVE_UNREADABLE. `archive` is then no longer read, but stays open, so that its sender can still get a
+ * response.
  */
 export function confineArchive(archive: Readable, checkName: (name: string) => void): Readable {
   return rewritten(archive, (names) => {
@@ -21,10 +22,10 @@ export function confineArchive(archive: Readable, checkName: (name: string) => v
   });
 }
 
-/** The same for the archive of one image, which gets these names instead of its own. */
+/** Like `confineArchive`, for an archive of one image, whose names are replaced by `names`. */
 export const renameArchive = (archive: Readable, ...names: string[]): Readable => rewritten(archive, () => names);
 
-/** Returns the names of an image in the new archive, from those in the old one. */
+/** Maps an image's names in the old archive to its names in the new archive. */
 type Naming = (names: string[]) => string[];
 
 const rewritten = (archive: Readable, naming: Naming): Readable =>

@@ -1,6 +1,7 @@
 /**
- * A digest of all that a container gets from an image: its files and its settings. The id of an image also covers when
- * and where it was built, so two builds without a common cache never have the same.
+ * Computes the content digest of an image: a hash of all that a container gets from it, i.e. its files and settings.
+ * The image id also covers when and where the image was built, so two builds without a shared cache never have the same
+ * id.
  */
 import { createHash } from 'node:crypto';
 import { pipeline } from 'node:stream';
@@ -15,18 +16,20 @@ import { readImageArchive, type SavedImage } from './archive.js';
 
 const STRING = /("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?/g;
 
-/** What is left out. So a field that engines add in future counts as a change. */
+/**
+ * Build metadata, which the digest omits. This is a denylist, so a field that engines add in future counts as a change.
+ */
 const OF_THE_BUILD = {
   image: /^(created|history|id|parent|container|container_config|docker_version|rootfs|config|moby\.buildkit\..*)$/,
-  /** The classic builder records the id of the step before. */
+  /** The classic builder records the image id of the previous step. */
   settings: /^Image$/,
-  /** Engines use the numbers of users and groups. */
+  /** User and group names are ignored, since engines use the numeric ids. */
   file: /^(mtime|atime|ctime|LIBARCHIVE\.creationtime|uname|gname)$/,
 };
 
 /** A file of the archive: a layer, a configuration, or neither. */
 export interface ContentPart {
-  /** The digests of a layer's files, and of its bytes without compression. */
+  /** For a layer: `files` is the digest of its files without build metadata, `bytes` that of its uncompressed bytes. */
   files?: string;
   bytes?: string;
   text?: string;
@@ -38,7 +41,7 @@ interface ImageConfig {
   rootfs?: { diff_ids?: string[] | null };
 }
 
-/** The id of what builders make of a step that changes no file: two blocks of zeros. */
+/** The id of the layer that builders create for a step that changes no file: two blocks of zeros. */
 export const EMPTY_LAYER = `sha256:${createHash('sha256')
   .update(Buffer.alloc(2 * BLOCK))
   .digest('hex')}`;
@@ -52,7 +55,7 @@ export async function contentDigest(archive: AsyncIterable<Buffer>): Promise<str
   return digestOfParts(image.config.text, image.layers);
 }
 
-/** The same from the configuration, and what `contentReader` has made of each layer. */
+/** Computes the content digest from the configuration, and the result of `createContentReader` for each layer. */
 export function digestOfParts(configText: string, layers: readonly ContentPart[]): string {
   const config = JSON.parse(configText) as ImageConfig;
   const digests = (config.rootfs?.diff_ids ?? []).map((exact, index) => layers[index]?.files ?? exact);
@@ -60,25 +63,26 @@ export function digestOfParts(configText: string, layers: readonly ContentPart[]
 }
 
 /**
- * Returns the digests that an image from anybody may have got where it was built. Its lowest layers may have been
- * unreadable there. Returns none if an engine could find other content in the archive than we do.
+ * Returns every content digest that an untrusted image may have been given on the host that built it. There are
+ * several, since its lowest layers may have been unreadable there, and then counted with their ids. Returns none if an
+ * engine could find different content in the archive than we do.
  */
 export function provenDigests(image: SavedImage<ContentPart>): string[] {
   const { config, ids } = configIn(image.config.text ?? '') ?? {};
   if (!config || !ids) return [];
-  // An engine that has a layer with this id does not read the file.
+  // An engine that already has a layer with this id ignores the file, so the id must match the file's content.
   const isTrue = (id: string, index: number): boolean =>
     id.startsWith('sha256:') && id === (image.layers[index]?.bytes ?? id);
   if (!ids.every(isTrue)) return [];
   const read = ids.map((id, index) => (id === EMPTY_LAYER ? NO_FILES : image.layers[index]?.files));
-  // A layer without files was readable there only if it was compressed.
+  // On the building host, a layer without files was readable only if it was compressed. So try both cases.
   const lists = [read, read.map((files) => (files === NO_FILES ? undefined : files))].flatMap((files) =>
     [...Array(ids.length + 1).keys()].map((unread) => ids.map((id, i) => (i < unread ? id : (files[i] ?? id)))),
   );
   return [...new Set(digestsOf(config, lists))];
 }
 
-/** Returns the ids of the layers that a configuration from anybody names. Undefined: an engine might find others. */
+/** Returns the layer ids in an untrusted image configuration, or undefined if an engine might read different ids. */
 export const layersIn = (configText: string): string[] | undefined => configIn(configText)?.ids;
 
 function configIn(text: string): { config: ImageConfig; ids: string[] } | undefined {
@@ -89,7 +93,7 @@ function configIn(text: string): { config: ImageConfig; ids: string[] } | undefi
     const structs = [config, config.config ?? {}, config.rootfs ?? {}];
     return hasOneMeaning(text, config, structs) ? { config, ids: ids.map(String) } : undefined;
   } catch {
-    return undefined; // it is no JSON object
+    return undefined; // not a JSON object
   }
 }
 
@@ -105,7 +109,7 @@ function digestsOf(config: ImageConfig, lists: readonly string[][]): string[] {
   );
 }
 
-/** Builders differ in the empty fields that they leave out. */
+/** Also drops empty fields, since builders differ in which of them they omit. */
 const fieldsOf = (object: object, leftOut: RegExp): object =>
   Object.fromEntries(Object.entries(object).filter(([key, value]) => !leftOut.test(key) && !isEmpty(value)));
 
@@ -117,7 +121,10 @@ function withSortedKeys(_: string, value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** Returns what reads the files of one archive. A layer that it cannot read, such as one in zstd, counts with its id. */
+/**
+ * Returns a reader for the files of one archive. A layer that it cannot read, such as a zstd layer, gives an empty
+ * result, and is then represented by its id in the digest.
+ */
 export function contentReader(): (file: TarEntry) => Promise<ContentPart> {
   let room: number = limits.image_answer_bytes_max;
   return async ({ size, content }) => {
@@ -130,13 +137,13 @@ export function contentReader(): (file: TarEntry) => Promise<ContentPart> {
   };
 }
 
-/** Returns only the `files` of what `contentReader` makes of a layer, in half the time. */
+/** Computes only `ContentPart.files` for a layer, which takes half as long as `createContentReader`. */
 export async function filesOfLayer(layer: AsyncIterable<Buffer>): Promise<string | undefined> {
   const tar = tarOf(...(await peek(layer, BLOCK)));
   return tar && filesDigest(tar).catch(unlessUnreadable);
 }
 
-/** Returns undefined for a file that is neither in tar nor in gzip. */
+/** Decompresses the file if necessary. Returns undefined if it is neither tar nor gzip. */
 function tarOf(head: Buffer, whole: AsyncIterable<Buffer>): AsyncIterable<Buffer> | undefined {
   if (isHeader(head.subarray(0, BLOCK))) return whole;
   return head.subarray(0, GZIP.length).equals(GZIP) ? pipeline(whole, createGunzip(), () => undefined) : undefined;
@@ -157,7 +164,7 @@ async function readLayer(layer: AsyncIterable<Buffer>): Promise<ContentPart> {
   return { files: await filesDigest(counted()), bytes: `sha256:${bytes.digest('hex')}` };
 }
 
-/** `layer`: without compression. Throws ARCHIVE_UNREADABLE. */
+/** `layer` must be uncompressed. Throws ARCHIVE_UNREADABLE. */
 export async function filesDigest(layer: AsyncIterable<Buffer>): Promise<string> {
   const files = createHash('sha256');
   for await (const { content, records, ...header } of tarEntries(layer)) {
@@ -169,10 +176,11 @@ export async function filesDigest(layer: AsyncIterable<Buffer>): Promise<string>
 }
 
 /**
- * Whether an engine reads the configuration of an image as we do.
+ * Whether an engine is sure to parse an image configuration as we do.
  *
- * Of two keys with the same name, we take the last and Go merges them. Go also ignores their case. `structs`: the objects
- * in `parsed` whose empty fields do not count for us, so that a second spelling could hide in one.
+ * For duplicate keys, we take the last value, while Go merges the values. Go also matches keys case-insensitively.
+ * `structs`: the objects in `parsed` whose empty fields the digest ignores, so that a key in a different case could
+ * hide there.
  */
 function hasOneMeaning(text: string, parsed: unknown, structs: readonly object[]): boolean {
   const isUnique = (keys: string[]): boolean =>

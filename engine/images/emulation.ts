@@ -1,13 +1,14 @@
 /**
  * Finds the architectures that this host runs through an emulator, such as QEMU or Rosetta. Engines do not report them.
- * The kernel has a file for each handler in binfmt_misc. Its name is arbitrary, so only the ELF header in it counts.
+ * The kernel has a file for each handler in binfmt_misc. The file's name is arbitrary, so only the ELF header in its
+ * magic bytes counts.
  */
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 const BINFMT_MISC = '/proc/sys/fs/binfmt_misc';
 
-/** Architectures as images name them, by the word size, the byte order and the machine number in an ELF header. */
+/** OCI architecture names, by the word size, the byte order and the machine number in an ELF header. */
 const ARCHITECTURES: Readonly<Record<string, string>> = {
   '32 little 3': '386',
   '32 little 40': 'arm',
@@ -22,7 +23,7 @@ const ARCHITECTURES: Readonly<Record<string, string>> = {
   '64 big 22': 's390x',
 };
 
-/** Returns them sorted; none if binfmt_misc is not mounted. Undefined: it cannot be read, so nobody knows. */
+/** Returns a sorted list, which is empty if binfmt_misc is not mounted. Returns undefined if it cannot be read. */
 export async function emulatedArchitectures(folder = BINFMT_MISC): Promise<string[] | undefined> {
   try {
     if (!isEnabled(await textOf(join(folder, 'status')))) return [];

@@ -1,4 +1,4 @@
-/** The folder with an engine's images, to find their disk. */
+/** Finds the folder in which an engine stores its images, and thereby their disk. */
 
 /** Fields of the engine's GET /info. */
 export interface EngineStorage {
@@ -9,8 +9,8 @@ export interface EngineStorage {
 }
 
 /**
- * Unless it was upgraded, Engine 29 keeps images in containerd. If the engine does not run its own containerd, they are
- * in that one's folder.
+ * Engine 29 stores images in containerd, unless it was upgraded from an older version. If the engine uses the system's
+ * containerd rather than its own, the images are in that containerd's folder.
  */
 const IN_CONTAINERD = 'io.containerd.snapshotter.v1';
 const SYSTEM_CONTAINERD = { address: '/run/containerd/containerd.sock', folder: '/var/lib/containerd' };

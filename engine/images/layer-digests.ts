@@ -1,4 +1,4 @@
-/** What proves a layer from anybody. */
+/** Computes the digests that verify the content of an untrusted image layer. */
 import { createHash } from 'node:crypto';
 import { pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
@@ -9,7 +9,7 @@ import type { TarEntry } from '../archives/tar-entries.js';
 import { BLOCK, isHeader } from '../archives/tar-header.js';
 import { contentReader, filesDigest, type ContentPart } from './content-digest.js';
 
-/** `bytes` is the layer's id. `files` is missing if we cannot read the tar file. */
+/** `bytes` is the layer's id. `files` is the digest of its files, and is missing if the tar file is unreadable. */
 export type LayerDigests = Pick<ContentPart, 'files'> & { bytes: string };
 
 /** Reads the tar file to its end, whatever it contains. */
@@ -32,10 +32,10 @@ export async function layerDigests(tar: AsyncIterable<Buffer>): Promise<LayerDig
   return { bytes: `sha256:${hash.digest('hex')}`, ...(files !== undefined && { files }) };
 }
 
-/** Larger than zlib's own, so that a layer takes fewer turns of the event loop. */
+/** Larger than zlib's default, so that a layer takes fewer turns of the event loop. */
 export const ZLIB_PIECE_BYTES = 256 * 1024;
 
-/** Throws ARCHIVE_UNREADABLE, also for bytes after the end, which zlib ignores and engines refuse. */
+/** Throws ARCHIVE_UNREADABLE, also for trailing bytes after the gzip stream, which zlib ignores but engines reject. */
 export async function* gunzipped(gzipped: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   const gunzip = createGunzip({ chunkSize: ZLIB_PIECE_BYTES });
   let [size, isRead] = [0, false];
@@ -56,7 +56,7 @@ export async function* gunzipped(gzipped: AsyncIterable<Buffer>): AsyncGenerator
   if (!isRead || gunzip.bytesWritten !== size) throw damaged('there are bytes after its end');
 }
 
-/** What a file in the archive of an image is, by its first bytes. */
+/** Detects the format of a file in an image archive from its first bytes. Also returns the file's whole content. */
 export async function kindOf({ content }: TarEntry): Promise<['tar' | 'gzip' | 'other', AsyncIterable<Buffer>]> {
   const [start, whole] = await peek(content, BLOCK);
   const head = start.subarray(0, BLOCK);
@@ -64,7 +64,7 @@ export async function kindOf({ content }: TarEntry): Promise<['tar' | 'gzip' | '
   return [head.subarray(0, GZIP.length).equals(GZIP) ? 'gzip' : 'other', whole];
 }
 
-/** Like `contentReader`, but each layer in tar or gzip has its id, even if we cannot read its files. */
+/** Like `createContentReader`, but computes the id of every tar or gzip layer, even if its files are unreadable. */
 export function provingReader(): (file: TarEntry) => Promise<ContentPart> {
   const readOther = contentReader();
   return async (file) => {

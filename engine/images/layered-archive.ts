@@ -1,21 +1,22 @@
 /**
- * Writes the archive of an image for POST /images/load, without the layers that the engine has. It has two tables of
- * contents, since engines with containerd accept missing files only in index.json, and others read only manifest.json.
+ * Writes the archive of an image for POST /images/load, without the layers that the engine already has. It has two
+ * tables of contents, since engines with containerd accept missing files only in index.json, and others read only
+ * manifest.json.
  */
 import { createHash } from 'node:crypto';
 import type { Readable } from 'node:stream';
 import { textFile, writeTar } from '../archives/write-tar.js';
 import { MANIFEST } from './archive.js';
 
-/** A layer in gzip. */
+/** A gzip-compressed layer. */
 export interface Blob {
-  /** Of the compressed bytes: "sha256:…". */
+  /** The digest of the compressed bytes: "sha256:…". */
   digest: string;
   size: number;
 }
 
 export interface LayeredImage<Layer extends Blob = Blob> {
-  /** In full, as containerd has them: "docker.io/library/web:1". */
+  /** Fully qualified, as containerd stores them: "docker.io/library/web:1". */
   names: readonly string[];
   config: string;
   layers: readonly Layer[];
@@ -46,7 +47,7 @@ const manifestOf = ({ config, layers }: LayeredImage): string =>
 export const idsOf = (image: LayeredImage): string[] =>
   [image.config, manifestOf(image)].map((text) => blobOf(text).digest);
 
-/** `sent`: the layers that it contains. It breaks with an error of what `read` returns. */
+/** Returns the archive as a stream, which fails if a stream from `read` fails. */
 export function layeredArchive<Layer extends Blob>(
   image: LayeredImage<Layer>,
   sent: readonly Layer[],

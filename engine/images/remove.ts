@@ -1,4 +1,4 @@
-/** Removes images, also from a disk with no byte free. All functions throw the errors of EngineClient.delete. */
+/** Removes images, even if the disk is completely full. All functions throw the errors of EngineClient.delete. */
 import { isDiskFull } from '../../lib/disk.js';
 import { EngineFailure, type EngineClient } from '../client.js';
 
@@ -21,13 +21,14 @@ export const namesOf = (image: NamedImage): string[] => [...new Set([...tagsOf(i
 const hasStatus = (error: unknown, status: number): boolean =>
   error instanceof EngineFailure && error.statusCode === status;
 
-/** Removes a name, and with the last one the image. Resolves to false if a container or another image needs it. */
+/** Untags an image, and removes it with its last name. Resolves to false if a container or another image needs it. */
 export async function removeName(engine: ImageRemover, name: string): Promise<boolean> {
   try {
     const { Id } = await engine.get<NamedImage>(`/images/${name}/json`);
     await engine.delete(`/images/${name}`).catch(async (error: unknown) => {
       if (!isDiskFull(error)) throw error;
-      // The engine has dropped the name, and has failed to write that down. An image without names needs no write.
+      // The engine has dropped the name in memory, but failed to persist that. Removing an untagged image needs no
+      // write.
       const left = namesOf(await engine.get<NamedImage>(`/images/${Id}/json`));
       if (left.includes(name)) throw error;
       if (left.length === 0) await engine.delete(`/images/${Id}`);
@@ -40,7 +41,10 @@ export async function removeName(engine: ImageRemover, name: string): Promise<bo
   }
 }
 
-/** Removes it with all its names. The caller has checked that no container has it, since that protects only the last. */
+/**
+ * Removes an image with all its names. The caller must check that no container uses the image, since the engine would
+ * only refuse to remove the last name.
+ */
 export async function removeImage(engine: ImageRemover, image: NamedImage): Promise<boolean> {
   for (const name of [...namesOf(image), image.Id]) if (!(await removeName(engine, name))) return false;
   return true;

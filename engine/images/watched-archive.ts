@@ -1,4 +1,4 @@
-/** Reads the archive of POST /images/load on its way to an engine, without changing a byte of it. */
+/** Inspects the archive of POST /images/load while it streams to an engine, without changing a byte of it. */
 import { once } from 'node:events';
 import { PassThrough, type Readable } from 'node:stream';
 import type { TarEntry } from '../archives/tar-entries.js';
@@ -8,20 +8,24 @@ export interface Watcher<Part> {
   read: (file: TarEntry) => Promise<Part>;
   /** Throws to refuse the archive. */
   accept: (images: SavedImage<Part>[]) => void;
-  /** Passes an archive that we cannot read, such as a compressed one, as if it had no images. For root's archives only. */
+  /** Forwards an unreadable archive, such as a compressed one, as if it had no images. Only for archives from root. */
   isLenient: boolean;
 }
 
-/** More than the padding at the end of a tar file. So its last file is incomplete, and an engine loads nothing of it. */
+/**
+ * How many bytes are held back until `accept`. This exceeds the padding at the end of a tar file, so the last file of a
+ * rejected archive is incomplete, and an engine loads none of it.
+ */
 const PENDING_BYTES = 64 * 1024;
 
 /**
- * Returns the same bytes, but their end only after `accept`. It breaks with the error of `accept` or of `archive`. The
- * rest of `archive` is then dropped, since clients read an answer only after they have sent everything.
+ * Returns a stream of the same bytes, whose end is held back until `accept` has returned. The stream fails with the
+ * error of `accept` or of `archive`. The rest of `archive` is then drained, since clients read the response only after
+ * they have sent everything.
  */
 export function watchedArchive<Part>(archive: Readable, watcher: Watcher<Part>): Readable {
   const result = new PassThrough();
-  result.on('error', () => undefined); // it may break before it is read. Its reader finds `errored`
+  result.on('error', () => undefined); // may fail before it is read; readers check `errored`
   const source = archive.iterator({ destroyOnReturn: false }) as AsyncIterableIterator<Buffer>;
   void passOn(source, result, watcher)
     .catch((error: Error) => result.destroy(error))

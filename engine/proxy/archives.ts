@@ -1,7 +1,7 @@
 /**
- * Passes on archives of files and images, which may have any size. The bytes go back to the client
- * unparsed, with the engine's own headers and chunks. To parse and rebuild them in each program on the way
- * would cost more than all its other work.
+ * Forwards downloads of file and image archives, which may have any size. The response goes to the client unparsed,
+ * with the engine's own headers and chunking. Parsing and re-encoding it at every hop would cost more than all other
+ * work.
  */
 import type { Agent, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
@@ -12,7 +12,9 @@ import { headText } from '../http/headers.js';
 
 const ARCHIVE = /^(\/v[\d.]+)?\/(containers\/[^/]+\/(archive|export)|images\/(.+\/)?get)(\?|$)/;
 
-/** Clients of HTTP/1.0 do not understand chunks. A response has no socket while earlier ones still use it. */
+/**
+ * HTTP/1.0 clients do not understand chunked encoding. A response has no socket while earlier responses still use it.
+ */
 export const asksForArchive = ({ req: { method, httpVersion }, socket }: ServerResponse, path: string): boolean =>
   method === 'GET' && httpVersion === '1.1' && socket !== null && ARCHIVE.test(path);
 
@@ -24,7 +26,7 @@ interface Download {
   clock: Clock;
 }
 
-/** Both connections close after the answer. Resolves when the answer begins. Rejects if there is none. */
+/** Both connections close after the response. Resolves when the response begins. Rejects if there is none. */
 export async function passArchive(response: ServerResponse, { agent, path, headers, clock }: Download): Promise<void> {
   const engine = await connection(agent);
   response.on('close', () => engine.destroy()); // the client has disconnected, or has everything
@@ -46,7 +48,6 @@ function connection(agent: Agent): Promise<Duplex> {
   });
 }
 
-/** Waits until the answer begins. */
 function answerOf(engine: Duplex): Promise<void> {
   return new Promise((resolve, reject) => {
     engine.once('readable', resolve);

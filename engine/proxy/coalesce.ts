@@ -2,8 +2,8 @@ import type { Readable, Writable } from 'node:stream';
 import { atEndOfTurn } from '../../lib/clock.js';
 
 /**
- * Pipes `from` into `to`, and joins everything that arrives in one turn of the event loop. Each piece costs a system
- * call and a TLS record, and wakes the reader. `socket`: the socket that `to` finally writes to.
+ * Pipes `from` into `to`, and coalesces the writes of one turn of the event loop. Each separate write would cost a
+ * system call and a TLS record, and wake the reader. `socket`: the socket underneath `to`.
  */
 export function flow(from: Readable, to: Writable, socket: Writable | null = to): void {
   let isCorked = false;

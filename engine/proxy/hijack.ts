@@ -1,4 +1,4 @@
-/** Connections that switch from HTTP to another protocol: attach, exec, BuildKit. */
+/** Proxies hijacked connections, which switch from HTTP to a raw stream: attach, exec, BuildKit. */
 import { request as connect } from 'node:http';
 import type { ClientRequest, IncomingMessage, RequestOptions } from 'node:http';
 import type { Duplex } from 'node:stream';
@@ -21,12 +21,12 @@ interface Engine {
   clock: Clock;
 }
 
-/** How often to check whether a client that has ended its input is still connected. */
+/** How often to check whether a client that has half-closed its connection is still connected. */
 const LOOK_EVERY: Millis = 5_000;
 
 /**
- * Passes the request on. After the engine's consent, bytes flow both ways, and each side closes its half separately.
- * Resolves when the engine has answered. Rejects if it does not.
+ * Forwards the request. If the engine accepts the upgrade, bytes flow both ways, and each side closes its half
+ * separately. Resolves when the engine has responded. Rejects if it does not.
  */
 export async function hijack({ request, client, head }: Client, { way, path, clock }: Engine): Promise<void> {
   const { body, rest } = await bodyOf(request, client, head);
@@ -37,7 +37,7 @@ export async function hijack({ request, client, head }: Client, { way, path, clo
     call = connect({ ...way, method: request.method, path, headers });
     if (client.destroyed) call.destroy();
     return call.end(body);
-  }, true); // repeatable, since an engine starts a program only once
+  }, true); // safe to retry, since an engine starts a program only once
   const { statusCode, statusMessage, rawHeaders } = answer;
   const status = `HTTP/1.1 ${statusCode} ${statusMessage}`;
   if (stream) {
@@ -45,7 +45,7 @@ export async function hijack({ request, client, head }: Client, { way, path, clo
     client.unshift(rest);
     return splice(client, stream, clock);
   }
-  // Without the engine's consent, the answer is an ordinary one. The connection ends with it, since no HTTP
+  // The engine declined the upgrade, and sent an ordinary response. The connection must close after it, since no HTTP
   // server reads from it any more.
   const kept = pairs(rawHeaders).filter(([name]) => !HOP_BY_HOP.has(name.toLowerCase()));
   client.write(headText(status, [...kept, ['Connection', 'close']]));
@@ -61,7 +61,7 @@ function splice(client: Duplex, engine: Duplex, clock: Clock): void {
     stopLooking?.();
     engine.destroy();
   });
-  engine.on('error', () => client.destroy()); // incomplete: the client must notice
+  engine.on('error', () => client.destroy()); // the client must notice the truncation
   engine.on('end', () => {
     // The engine hangs up when the program has ended, and accepts nothing more.
     client.unpipe(engine).resume();
@@ -72,8 +72,8 @@ function splice(client: Duplex, engine: Duplex, clock: Clock): void {
 }
 
 /**
- * Notices a client that was killed. It looks like one that has only ended its input, until something is written
- * to it. An empty write is enough.
+ * Detects a client that was killed. Until something is written to it, it looks like a client that has only half-closed
+ * the connection. An empty write is enough.
  */
 function lookFor(client: Duplex, clock: Clock): Cancel {
   let cancel: Cancel;

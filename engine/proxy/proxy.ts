@@ -18,7 +18,7 @@ export interface EngineWay extends Omit<Transport, 'addr'> {
   guard?: EngineGuard | undefined;
 }
 
-/** `addr`: in a format that targetOf accepts. */
+/** Connects without a tunnel. `addr`: unix:///path or tcp://host:port. */
 export function directWay(addr: string, guard?: EngineGuard): EngineWay {
   const target = targetOf(addr);
   const agent = new EngineAgent(target, { keepAlive: true, maxSockets: Infinity });
@@ -33,7 +33,7 @@ export class EngineProxy {
   readonly #way: EngineWay;
   readonly #clock: Clock;
 
-  /** If `way` is given, `addr` only appears in messages. */
+  /** If `connector` is given, `addr` only appears in messages. */
   constructor(addr: string, clock: Clock, way: EngineWay = directWay(addr)) {
     const { target, agent, guard } = way;
     const transport = { addr, target, agent };
@@ -44,15 +44,15 @@ export class EngineProxy {
     this.#clock = clock;
   }
 
-  /** Returns `url` with the version for the engine. `asked`: the client's. Throws ENGINE_UNREACHABLE. */
+  /** Prefixes `url` with the engine's API version nearest to the client's `apiVersion`. Throws ENGINE_UNREACHABLE. */
   async pathOf(url: string, asked: number | undefined): Promise<string> {
     return (await this.versions.prefix(asked)) + url;
   }
 
   /**
-   * Streams a request to the engine, and the answer back. `body` replaces the request's own body, which was already
-   * read, or is a stream of the same bytes. Rejects with that stream's error or ENGINE_UNREACHABLE if the answer has not
-   * begun.
+   * Streams a request to the engine, and the response back. `bodyOverride` replaces the request's own body: a buffer if
+   * that was already read, or a stream of the same bytes. Rejects with that stream's error or ENGINE_UNREACHABLE if the
+   * response has not begun.
    */
   async forward(
     request: IncomingMessage,
@@ -73,7 +73,8 @@ export class EngineProxy {
       if (isEmpty && asksForArchive(response, path))
         return await passArchive(response, { agent: this.#way.agent, path, headers, clock: this.#clock });
       const send = (): ClientRequest => {
-        // A call that is destroyed before it is sent fails like one on a stale connection, and would be retried forever.
+        // A request that is destroyed before it is sent fails as if its connection were stale, and would be retried
+        // forever.
         if (response.destroyed) throw new Error('the client has disconnected');
         call = connect({ ...this.#way.target, agent: this.#way.agent, method: request.method, path, headers });
         if (upload && !isEmpty) finished(upload, (error) => error && call?.destroy(error));
@@ -88,7 +89,7 @@ export class EngineProxy {
     }
   }
 
-  /** Passes on a connection that its client wants to use for another protocol than HTTP. Throws ENGINE_UNREACHABLE. */
+  /** Forwards an upgrade request, and then the raw stream. Throws ENGINE_UNREACHABLE. */
   async upgrade(request: IncomingMessage, client: Duplex, head: Buffer, path: string): Promise<void> {
     const { target, agent, dial, guard } = this.#way;
     await guard?.();
@@ -116,6 +117,6 @@ function relay(answer: IncomingMessage, response: ServerResponse): void {
   }
   response.writeHead(statusCode, statusMessage);
   response.flushHeaders(); // clients of a stream wait for the headers, even before there is data
-  answer.on('error', () => response.destroy()); // incomplete: the client must notice
+  answer.on('error', () => response.destroy()); // the client must notice the truncation
   flow(answer, response, response.socket);
 }

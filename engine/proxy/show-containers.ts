@@ -3,7 +3,7 @@ import { findNetwork, type EngineContainer, type Overlays } from '../overlays.js
 import { filters, filtersText } from '../http/query.js';
 import { translated, type Question } from './translated.js';
 
-/** What is needed to show containers. A node also shows those of its tasks to managers. */
+/** Used for clients of the Docker API, and when a node shows its tasks' containers to managers. */
 interface ContainerQuestion extends Question {
   overlays: Overlays;
   query: URLSearchParams;
@@ -20,7 +20,7 @@ export const inspectContainer = (exchange: ContainerQuestion): Promise<undefined
 
 /**
  * For `docker ps --filter network=NAME`: the engine has its own id for the network, and sometimes its own name. Returns
- * undefined if the request can be passed on unchanged.
+ * the rewritten URL, or undefined if the request can be passed on unchanged.
  */
 async function withEngineNames({ query, overlays, call }: ContainerQuestion): Promise<string | undefined> {
   const wanted = query.has('filters') ? filters(query) : {};

@@ -1,4 +1,4 @@
-/** Connections to the container engine that deliver its last data, whichever side hangs up first. */
+/** Sockets to the container engine that deliver the engine's last data, whichever side hangs up first. */
 import { Agent, type AgentOptions, type RequestOptions } from 'node:http';
 import { Socket } from 'node:net';
 
@@ -36,7 +36,7 @@ export function dialEngine({ socketPath: path, host, port }: RequestOptions, hal
   return path ? socket.connect({ path }) : socket.connect({ host: host ?? 'localhost', port: Number(port) });
 }
 
-/** Keeps connections for later requests. */
+/** An HTTP agent that pools EngineSockets. */
 export class EngineAgent extends Agent {
   readonly #target: RequestOptions;
   constructor(target: RequestOptions, options: AgentOptions) {

@@ -1,11 +1,14 @@
-/** Shows the cluster's networks in answers of the engine, in place of its own names and ids for them. */
+/**
+ * Forwards a GET request to the engine, and edits the JSON response: to show the cluster's names and ids of networks
+ * instead of the engine's, and to redact what the client must not see.
+ */
 import type { ServerResponse } from 'node:http';
 import { parseExact, exactText } from '../http/exact-json.js';
 import { setHeaders } from '../http/headers.js';
 import type { EngineReply } from '../client.js';
 import type { EngineProxy } from './proxy.js';
 
-/** Removes what the client must not see from an answer, in place. Returns whether there was any. */
+/** Removes what the client must not see from a response body, in place. Returns whether anything was removed. */
 export type Redaction = (body: unknown) => Promise<boolean> | boolean;
 
 /** The parts of a request that are needed to query the engine. */
@@ -14,15 +17,15 @@ export interface Question {
   response: ServerResponse;
   /** Path and query without the API version. */
   url: string;
-  /** API version of the client, if it names one. */
+  /** The minor API version that the client requests, if any. */
   asked: number | undefined;
   call: { readonly signal: AbortSignal };
   redact?: Redaction | undefined;
 }
 
 /**
- * Passes a client's request to the engine. `change` edits the answer in place, and returns whether it did. If not, the
- * client gets exactly the engine's bytes.
+ * `translate` edits the response body in place, and returns whether it changed anything. If nothing is translated or
+ * redacted, the client gets exactly the engine's bytes.
  */
 export async function translated(
   { engine, response, asked, url, call, redact }: Question,
@@ -37,7 +40,7 @@ export async function translated(
   return pass({ response }, { ...answer, bytes });
 }
 
-/** Sends the engine's answer to the client. */
+/** Sends the engine's response to the client. */
 export function pass({ response }: Pick<Question, 'response'>, { status, rawHeaders, bytes }: EngineReply): undefined {
   setHeaders(response, rawHeaders, ['content-length']);
   if (status !== 204) response.setHeader('Content-Length', bytes.length);

@@ -1,4 +1,4 @@
-/** Reads the body of a request for an upgrade. Node.js before 26 leaves it in the connection. */
+/** Reads the body of an HTTP upgrade request. Node.js before 26 leaves that body unread in the connection. */
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { swarmError } from '../../lib/errors.js';
@@ -39,15 +39,15 @@ async function joinChunks(reader: Reader): Promise<Buffer> {
   return Buffer.concat(chunks);
 }
 
-/** Such a body has a few options of a program. Clients send it in one chunk, and its framing in short lines. */
+/** The body of an upgrade request holds only a few options. Clients send it in one chunk, with short framing lines. */
 const CHUNKS_MAX = 1_000;
 const LINE_BYTES_MAX = 4_096;
 
 const unreadable = (problem: string): Error => swarmError('BODY_UNREADABLE', { problem });
 
-/** Takes bytes from a connection, up to the limit for a body. */
+/** Reads bytes from a connection, up to the size limit for a body. */
 class Reader {
-  /** Received and not yet taken. */
+  /** Bytes that were received but not yet taken. */
   rest: Buffer;
   readonly #from: Duplex;
   #taken = 0;

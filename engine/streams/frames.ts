@@ -1,6 +1,6 @@
 /**
- * A program without a terminal writes its output as frames: a byte for the stream, three zero bytes, four bytes for the
- * length (big endian), and the data (Docker Engine API, "Attach to a container", stream format).
+ * Without a TTY, the engine multiplexes a program's output into frames: a byte for the stream, three zero bytes, four
+ * bytes for the length (big endian), and the data (Docker Engine API, "Attach to a container", stream format).
  */
 import { Writable } from 'node:stream';
 
@@ -10,18 +10,18 @@ const STDERR = 2;
 /** Number of the stream with the engine's own errors. Docker calls it "Systemerr". */
 export const ENGINE_STREAM = 3;
 
-/** As much of a frame's data as one chunk has. It is never empty. */
+/** The part of a frame's data that one chunk contains. Never empty. */
 export interface FramePart {
   stream: number;
   data: Buffer;
   endsFrame: boolean;
 }
 
-/** Finds the frames in chunks of any size. It keeps and copies none of their data, so a frame may have any length. */
+/** Parses frames from chunks of any size. It neither buffers nor copies their data, so a frame may have any length. */
 export class FrameReader {
   readonly #header = Buffer.alloc(HEADER_BYTES);
   #headerLength = 0;
-  /** Bytes of the present frame that have not arrived yet. */
+  /** Bytes of the current frame that have not arrived yet. */
   #missing = 0;
 
   *read(chunk: Buffer): Generator<FramePart> {
@@ -37,7 +37,7 @@ export class FrameReader {
     }
   }
 
-  /** Returns the number of bytes that it has used. */
+  /** Returns the number of bytes consumed. */
   #readHeader(chunk: Buffer, at: number): number {
     const used = chunk.copy(this.#header, this.#headerLength, at);
     this.#headerLength = (this.#headerLength + used) % HEADER_BYTES;
@@ -46,7 +46,7 @@ export class FrameReader {
   }
 }
 
-/** Splits frames into the two streams. It accepts more data when they do. */
+/** Returns a stream that splits frames into `output` and `errors`, and respects their backpressure. */
 export function unframed(output: Writable, errors: Writable): Writable {
   const frames = new FrameReader();
   const write = async (chunk: Buffer): Promise<void> => {

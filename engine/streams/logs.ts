@@ -1,6 +1,6 @@
 /**
  * Parses the log lines in an engine's stream. Without a terminal, the stream consists of frames (frames.ts). With a
- * terminal, it is the plain output. Every line starts with its time, because we request timestamps.
+ * terminal, it is the plain output. Every line starts with a timestamp, because we request them.
  */
 import { parseTime } from '../../lib/clock.js';
 import { EngineFailure, type EngineClient } from '../client.js';
@@ -26,9 +26,9 @@ export interface EngineLogLine {
 }
 
 /**
- * Returns the lines of a container. The first part is empty, and means that the engine has answered. Ends when the
- * container ends, after the last existing line without `follow`, or when `signal` is aborted. Throws EngineFailure, and
- * errors of the connection.
+ * Yields batches of a container's log lines. The first batch is empty, and signals that the engine has responded. Ends
+ * when the container exits, after the last existing line without `follow`, or when `signal` is aborted. Throws
+ * EngineFailure, and connection errors.
  */
 export async function* readLogs(
   client: EngineClient,
@@ -50,11 +50,11 @@ export async function* readLogs(
   if (last.length > 0) yield last;
 }
 
-/** Status code of an engine that cannot read a log, if it has not started to answer yet. */
+/** The status code that an engine sends for an unreadable log, if its response has not begun yet. */
 const INTERNAL_ERROR = 500;
-/** Length of the time and the space before each line. */
+/** Maximum length of the timestamp and the space before each line. */
 const TIME_BYTES_MAX = 64;
-/** Bytes kept of a frame or line: enough to see that it is too long, also without its time and a carriage return. */
+/** Bytes kept of a frame or line: enough to detect that it is too long after its timestamp and CR are stripped. */
 const KEPT_BYTES_MAX = limits.log_line_bytes_max + TIME_BYTES_MAX + 2;
 const CUT = Buffer.from(` … [cut after ${limits.log_line_bytes_max} bytes]`);
 const NOTHING = Buffer.alloc(0);
@@ -64,13 +64,13 @@ const CARRIAGE_RETURN = 0x0d;
 const SPACE = 0x20;
 type Stream = EngineLogLine['stream'];
 
-/** Takes time in proportion to the stream, and bounded memory, however long its frames and lines are. */
+/** Runs in linear time and bounded memory, however long the frames and lines are. */
 export class LogParser {
   /** The engine's reason why it cannot continue, for example a damaged log file. It is not output of the container. */
   failure: string | undefined;
   readonly #tty: boolean;
   readonly #frames = new FrameReader();
-  /** What has arrived of a frame, or of a terminal's line. Without the final newline. */
+  /** The bytes received so far of the current frame or terminal line, without the final newline. */
   readonly #piece = new Prefix(KEPT_BYTES_MAX);
   /**
    * Lines that are not complete yet. Engines split long lines: after a frame without a final newline, the line
@@ -120,7 +120,7 @@ export class LogParser {
     this.failure = text.toString().trim();
     return undefined;
   }
-  /** Adds a piece to its line. Returns the line if this completes it. */
+  /** Appends a frame's data to the open line of its stream. Returns the line if this completes it. */
   #join(piece: EngineLogLine, endsLine: boolean): EngineLogLine | undefined {
     const { stream, timestamp, data } = piece;
     if (endsLine && !this.#open.has(stream)) return completed(piece);
@@ -158,7 +158,7 @@ class Prefix {
     }
     this.#length = length;
   }
-  /** Returns the bytes, and starts again. */
+  /** Returns the bytes, and empties the buffer. */
   take(): Buffer {
     const bytes = this.#length === this.#buffer.length ? this.#buffer : this.#buffer.subarray(0, this.#length);
     this.#buffer = NOTHING;
@@ -173,6 +173,7 @@ function lineOf(stream: Stream, text: Buffer): EngineLogLine {
   return { stream, timestamp: text.toString('utf8', 0, space), data: text.subarray(space + 1) };
 }
 
+/** Strips a trailing carriage return, and truncates a line that is too long. */
 function completed(line: EngineLogLine): EngineLogLine {
   const limit = limits.log_line_bytes_max;
   const data = line.data.at(-1) === CARRIAGE_RETURN ? line.data.subarray(0, -1) : line.data;

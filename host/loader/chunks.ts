@@ -1,4 +1,7 @@
-/** Loads the chunks of the bundle. Each is one function expression, as scripts/bundle-link.ts writes it. */
+/**
+ * Loads the chunks of the JavaScript bundle, with V8's code cache. Each chunk is one function expression, as
+ * scripts/bundle-link.ts writes it.
+ */
 import { readFileSync } from 'node:fs';
 import { Script } from 'node:vm';
 import { crc32 } from 'node:zlib';
@@ -9,8 +12,8 @@ type Chunk = (loadChunk: Require, require: Require, chunkFolder: string) => obje
 type Require = (specifier: string) => unknown;
 
 /**
- * When a program saves compiled code. "exit" includes the functions that it has called. "load" suits programs that run
- * for long or get killed: it includes only what loading has run.
+ * When a program saves its compiled code to the cache. "exit" includes all functions that the program has called.
+ * "load" suits programs that run for long or get killed: it includes only the code that ran during loading.
  */
 export type SaveAt = 'load' | 'exit';
 
@@ -64,7 +67,10 @@ export class Chunks {
     return script.runInThisContext() as Chunk;
   }
 
-  /** One miss renews all entries: a command that runs for the first time also calls new functions of common chunks. */
+  /**
+   * One cache miss rewrites all entries: a command that runs for the first time also calls new functions of common
+   * chunks.
+   */
   #save(): void {
     const compiled = this.#unsaved.splice(0);
     if (this.#hasMissed && this.#cache.prepare())

@@ -1,4 +1,8 @@
-/** Keeps the code that V8 has compiled for a program. README.md has the rules, and their reasons. */
+/**
+ * Caches on disk the code that V8 has compiled for a program. An entry is executable code, so it is trusted only if it
+ * and its folders belong to the user or to root, and nobody else can write them. V8 may crash on damaged data, so each
+ * entry has a checksum. README.md has the details.
+ */
 import {
   chmodSync,
   closeSync,
@@ -20,7 +24,7 @@ import { crc32 } from 'node:zlib';
 
 /** An entry is a checksum, followed by V8's data. */
 const CHECKSUM_BYTES = 4;
-/** The caches of one program. A user may alternate between a few versions of Node.js. */
+/** How many caches are kept for one program. A user may alternate between a few versions of Node.js. */
 const VARIANTS_MAX = 3;
 /** Over ten times the largest entry. */
 const ENTRY_BYTES_MAX = 32 * 1024 * 1024;
@@ -44,7 +48,10 @@ export class CodeCache {
   readonly #user = process.geteuid?.();
   readonly #isReadable: boolean;
 
-  /** `top`: the folder with the caches of all programs. `variant`: everything but the source that code depends on. */
+  /**
+   * `cacheRoot` is the folder with the caches of all programs. `variant` describes everything besides the source that
+   * compiled code depends on.
+   */
   constructor(top: string, program: string, variant: string) {
     this.#top = top;
     this.#program = program;
@@ -62,14 +69,14 @@ export class CodeCache {
 
   /** Creates the folders. Returns whether this process may `write`. */
   prepare(): boolean {
-    // The owner of an installation could not remove what root has written there.
+    // Only the owner of the installation writes, since the owner could not remove what root has written there.
     if (ifPossible(() => statSync(dirname(this.#top)).uid === this.#user) !== true) return false;
     if (![this.#top, this.#folder].every((folder) => this.#ensureFolder(folder))) return false;
     ifPossible(() => this.#removeOldVariants());
     return true;
   }
 
-  /** Needs neither a lock nor a draft: each file has one writer, and readers refuse an incomplete entry. */
+  /** Needs neither a lock nor a temporary file: each file has one writer, and readers reject an incomplete entry. */
   write(name: string, sourceSum: number, serialize: () => Buffer): void {
     const path = join(this.#folder, name);
     ifPossible(() => {

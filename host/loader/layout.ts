@@ -1,4 +1,7 @@
 /** Where the loader finds its files, relative to dist/bundle. */
 export const CHUNK_FOLDER = 'shared';
-/** Outside the bundle, so that no package contains it, whichever version packs the installed files. */
+/**
+ * The cache is outside the bundle, so that no package contains it, whichever version of swarm-ts packs the installed
+ * files.
+ */
 export const CACHE_FOLDER = '../code-cache';

@@ -16,7 +16,10 @@ export interface Program {
 }
 declare const PROGRAM: Program;
 
-/** Tells builds of one version of Node.js apart, which V8 does not. An upgrade may have removed the file. */
+/**
+ * The size of the binary distinguishes builds of one version of Node.js, which V8 does not do. An upgrade may have
+ * removed the file.
+ */
 const runtimeBytes = trySystemCall(
   () => statSync(process.execPath).size,
   () => 0,

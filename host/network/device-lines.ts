@@ -5,7 +5,7 @@ import { bridgeOf, errorInletOf, errorPortOf, vxlanOf } from './names-of-devices
 /** RFC 8200, section 5. */
 export const MTU_LEAST_OF_IPV6 = 1280;
 
-/** Makes the packets that cross the bridge pass the rules for IP, if the kernel has br_netfilter. */
+/** Makes the packets that cross the bridge pass the firewall's IP rules, if the kernel has br_netfilter. */
 export const buildBridgeFilterLine = (vni: number): string =>
   line`link set dev ${bridgeOf(vni)} type bridge nf_call_iptables 1 nf_call_ip6tables 1`;
 
@@ -35,10 +35,16 @@ export function buildVxlanLines({ vni, port, name, local, link, mtu }: VxlanDevi
   ];
 }
 
-/** The largest that a veth pair accepts. A bridge follows its smallest port, so this one never matters. */
+/**
+ * The largest MTU that a veth pair accepts. A bridge takes the MTU of its smallest port, so this port never limits the
+ * bridge.
+ */
 const PORT_MTU = 65_535;
 
-/** The veth pair for ICMP errors: see agent/network/mtu-errors.ts. */
+/**
+ * Creates the veth pair through which ICMP "too big" errors of the VXLAN device re-enter the bridge. One end is a port
+ * of the bridge; the errors are sent into the other end, the "inlet". agent/network/mtu-errors.ts has the reason.
+ */
 export function buildErrorPairLines(vni: number, { exists = false } = {}): string[] {
   const [port, inlet, bridge] = [errorPortOf(vni), errorInletOf(vni), bridgeOf(vni)];
   return [
@@ -46,12 +52,14 @@ export function buildErrorPairLines(vni: number, { exists = false } = {}): strin
     ...[port, inlet].map((name) => line`link set dev ${name} addrgenmode none`),
     line`link set dev ${port} master ${bridge}`,
     line`link set dev ${port} type bridge_slave learning off flood off`,
-    // The network's broadcasts leave by the inlet. The host must not answer them there: see also the chain `guard`.
+    // The network's broadcasts leave by the inlet. The host must not answer them there: see also the chain `guard` in
+    // table.ts.
     line`link set dev ${inlet} arp off up`,
     line`link set dev ${port} up`,
   ];
 }
 
+/** The tc matches for ICMP errors that say that a packet was too big. */
 export const TOO_BIG = [
   // A header without options, no later fragment, ICMP, type 3 with code 4.
   'protocol ip prio 1 u32 match u8 0x45 0xff at 0 match u16 0 0x1fff at 6 match u8 1 0xff at 9 match u16 0x0304 0xffff at 20',

@@ -1,28 +1,29 @@
-/** What the kernel does with DNS queries: parts of the rules in table.ts and agent/network/firewall.ts. Pure. */
+/** The nftables rules and matches for DNS queries, which table.ts and agent/network/firewall.ts use. Pure. */
 import type { NodeNetwork } from '../../proto/gen/swarm/v1/NodeNetwork.js';
 
 /**
- * Where our name server listens at each gateway. The kernel leads queries for port 53 there, so that port 53 stays free
- * for tasks and programs of the host, which want it at all addresses. IANA has not assigned this number, and only root
- * can take it while swarmd is stopped.
+ * The port at which our DNS server listens on each gateway. The kernel redirects queries for port 53 to it, so that
+ * port 53 stays free for tasks and programs of the host, which bind it at all addresses. IANA has not assigned this
+ * number, and only root can take it while swarmd is stopped.
  */
 export const NAME_SERVER_PORT = 335;
 
-/** Returns the addresses at which it listens for these networks. */
+/** Returns the addresses at which our DNS server listens for these networks: their IPv4 gateways. */
 export const gatewaysOf = (networks: Iterable<NodeNetwork>): string[] =>
   [...networks].flatMap(({ ipam }) => ipam.flatMap(({ subnet, gateway }) => (subnet.includes(':') ? [] : gateway)));
 
 const DNS = 'meta l4proto { tcp, udp } th dport 53';
 
-/** Leads queries for a gateway to our name server. */
+/** Redirects queries for a gateway to our name server. */
 export const QUERIES_TO_GATEWAYS = `iifname . ip daddr @gateways ${DNS} dnat ip to ip daddr : ${NAME_SERVER_PORT}`;
 
 /**
- * Containers that users run by hand ask their engine's resolver, which asks the host's servers. Ours knows more names.
+ * Redirects the queries of standalone containers (`docker run`). Their engine's resolver would query the host's
+ * servers, which do not know the cluster's names.
  */
 export const QUERIES_BY_HAND = `iifname @bridges ip saddr @ranges ${DNS} redirect to :${NAME_SERVER_PORT}`;
 
-/** Matches queries that these rules have led to our name server. */
+/** Matches queries that these rules have redirected to our name server. */
 export const REDIRECTED_QUERY = `meta l4proto { tcp, udp } th dport ${NAME_SERVER_PORT}`;
 
 /**
@@ -31,6 +32,6 @@ export const REDIRECTED_QUERY = `meta l4proto { tcp, udp } th dport ${NAME_SERVE
  */
 export const LOCAL_QUERY = `ip daddr 127.0.0.2-127.255.255.255 ${DNS}`;
 
-/** Whether `LOCAL_QUERY` matches this destination. */
+/** Whether `LOCAL_QUERY_MATCH` matches this destination. */
 export const isLocalResolver = (address: string, port: number): boolean =>
   port === 53 && address.startsWith('127.') && address !== '127.0.0.1';

@@ -1,4 +1,7 @@
-/** The rules that answer DNS queries while our name server does not listen (agent/network/dns/fallback.ts). Pure. */
+/**
+ * The nftables rules that handle DNS queries while our name server does not listen: they drop queries for a while, so
+ * that clients retry, and then answer with SERVFAIL. agent/network/dns/fallback.ts loads them. Pure.
+ */
 import { limits } from '../../lib/limits.js';
 import { NAME_SERVER_PORT } from './dns-rules.js';
 
@@ -12,9 +15,9 @@ const SERVFAIL = '0x8182';
 export const FALLBACK_REMOVAL = `table ${FALLBACK_TABLE}\ndelete table ${FALLBACK_TABLE}\n`;
 
 /**
- * Runs after the chain `input` of table.ts, which decides who may ask. `socket` matches only if a socket would
- * receive the packet. The first query that a gateway misses starts its wait, so a crash is covered too. After the wait,
- * the query itself becomes the reply, and `dup` sends it. UDP over IPv4 needs no checksum.
+ * Runs after the chain `input` of table.ts, which decides who may send queries. `socket` matches only if a socket would
+ * receive the packet. The first query that finds no socket at a gateway starts that gateway's wait, so a crash is
+ * covered too. After the wait, the query itself becomes the reply, and `dup` sends it. UDP over IPv4 needs no checksum.
  */
 export const FALLBACK_TEXT = `${FALLBACK_REMOVAL}table ${FALLBACK_TABLE} {
   set missed { type ipv4_addr; flags dynamic; }

@@ -1,6 +1,7 @@
 /**
- * Lines for `ip -batch`, `bridge -batch` and `nft -f`. All words that are not our own text must pass through here. A
- * word with a space, a quote or a line break could form a command of its own, and these programs run as root. Pure.
+ * Builds lines for `ip -batch`, `bridge -batch` and `nft -f`, and guards against command injection. Every value that is
+ * not our own text must pass through here. A value with a space, a quote or a line break could form a command of its
+ * own, and these programs run as root. Pure.
  */
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
 import { shown } from '../../proto/check.js';
@@ -17,7 +18,7 @@ export function word(value: string | number): string {
   return text;
 }
 
-/** Returns a line that contains `words`. Throws WORD_REFUSED. */
+/** A template tag that checks each interpolated value with `toSafeWord`. Throws WORD_REFUSED. */
 export const line = (texts: TemplateStringsArray, ...words: (string | number)[]): string =>
   texts.reduce((written, text, i) => written + word(words[i - 1] ?? '') + text);
 

@@ -3,14 +3,19 @@ import { INGRESS_AT_ENGINE } from '../../engine/overlays.js';
 import type { NodeNetwork } from '../../proto/gen/swarm/v1/NodeNetwork.js';
 
 /**
- * The kernel allows 15 characters, and these names have 13 at most. The number is unique in the cluster, so no two
- * networks of a node share it.
+ * The kernel allows 15 characters, and these names have 13 at most. The VNI (the network's VXLAN id) is unique in the
+ * cluster, so no two networks of a node share it.
  */
 export const bridgeOf = (vni: number): string => `sw-${digitsOf(vni)}`;
 export const vxlanOf = (vni: number): string => `vx-${digitsOf(vni)}`;
-/** The second VXLAN device of a network with both transports. It sends through WireGuard. */
+/**
+ * The second VXLAN device of a network that uses both plain VXLAN and WireGuard. This device sends through WireGuard.
+ */
 export const tunneledOf = (vni: number): string => `vw-${digitsOf(vni)}`;
-/** The ends of the veth pair for ICMP errors (mtu-errors.ts): the port of the bridge, and the end that takes them. */
+/**
+ * The ends of the veth pair for ICMP errors (mtu-errors.ts): the port of the bridge, and the "inlet" into which the
+ * errors are sent.
+ */
 export const errorPortOf = (vni: number): string => `icmp-${digitsOf(vni)}`;
 export const errorInletOf = (vni: number): string => `${ERROR_INLETS}${digitsOf(vni)}`;
 export const ERROR_INLETS = 'icmpin-';
@@ -22,8 +27,8 @@ const digitsOf = (vni: number): string => vni.toString(16).padStart(4, '0');
 export const WIREGUARD = 'wg-swarm';
 
 /**
- * Returns the number of one of our devices. Undefined for others, such as vx-100, and for an inlet, which exists only
- * with its port.
+ * Returns the VNI in the name of one of our devices. Undefined for other devices, such as vx-100, and for an inlet,
+ * which exists only with its port.
  */
 export function vniOf(device: string): number | undefined {
   const digits = /^(?:sw|vx|vw|icmp)-([0-9a-f]{4,6})$/.exec(device)?.[1] ?? '';
@@ -38,7 +43,7 @@ export const isOwnDevice = (device: string): boolean => device === WIREGUARD || 
 
 export const BRIDGE_OPTION = 'com.docker.network.bridge.name';
 
-/** The engine's name of a network. */
+/** Returns the name under which the engine knows an overlay network. */
 export function engineNameOf({
   name,
   ingress,

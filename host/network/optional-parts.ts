@@ -1,12 +1,15 @@
-/** The parts that networks work without. Only a trial or a real failure says that one is missing. Pure. */
+/**
+ * The optional features of overlay networks, which a host's kernel may lack. Networks work without them. Only a trial
+ * (trial.ts) or a real failure shows that a feature is missing. Pure.
+ */
 import { adviseModules, adviseTool, type DistributionPackaging, type Tool } from '../distributions.js';
 
 interface OptionalPart {
-  /** What happens without it. */
+  /** What happens without this part. */
   loss: string;
-  /** What it needs of the kernel. */
+  /** What the part needs from the kernel. */
   kernel: string;
-  /** Set if that is an option of the kernel's build, which no package of modules adds. */
+  /** Set if `kernel` is a build option of the kernel, which no package of modules can add. */
   isBuiltIn?: true;
   tool?: Tool;
 }
@@ -35,7 +38,7 @@ const PARTS = {
 export type OptionalPartName = keyof typeof PARTS;
 export const OPTIONAL_PARTS: Record<OptionalPartName, OptionalPart> = PARTS;
 
-/** Returns how to get what a part needs of the kernel. */
+/** Returns advice on how to get what a part needs from the kernel. */
 export function adviseKernel(name: OptionalPartName, packaging: DistributionPackaging | undefined): string {
   const { kernel, isBuiltIn } = OPTIONAL_PARTS[name];
   return isBuiltIn || packaging?.modules === undefined
@@ -43,7 +46,7 @@ export function adviseKernel(name: OptionalPartName, packaging: DistributionPack
     : `for ${kernel}, ${adviseModules(packaging)}`;
 }
 
-/** The same for all that it needs, as a sentence. */
+/** Returns advice on everything that a part needs, including its tool, as a sentence. */
 export function adviseOptionalPart(name: OptionalPartName, packaging: DistributionPackaging | undefined): string {
   const { tool } = OPTIONAL_PARTS[name];
   const forTool = tool ? `If ${tool} is missing: ${adviseTool(packaging, tool)}. Otherwise` : 'To fix it';

@@ -1,10 +1,10 @@
 /**
- * The rules that reset TCP connections whose other end is gone, also silent ones. Pure.
+ * The rules that reset TCP connections whose other end is gone, even idle connections. Pure.
  *
  * A socket accepts a reset only with the sequence number that it expects, which no program here knows. So it first gets
- * a _tickle ACK_: a segment in the name of its peer, with a wrong number. TCP answers that with the right numbers, and
- * a rule rejects the answer. Unlike `ss --kill`, this needs no option of the kernel and no access to the socket, so it
- * also reaches the clients of published ports.
+ * a _tickle ACK_: a segment in the name of its peer, with a wrong sequence number. TCP answers that with the right
+ * numbers, and a rule rejects the answer. Unlike `ss --kill`, this needs no option of the kernel and no access to the
+ * socket, so it also reaches the clients of published ports.
  *
  * Node.js has no raw sockets. So each tickle begins as a SYN to the loopback address, which a rule rewrites.
  */
@@ -17,19 +17,23 @@ export const RESETS_REMOVAL = `table ${RESETS_TABLE}\ndelete table ${RESETS_TABL
 export const TICKLE_PORT = 0;
 
 /**
- * The flags of the tickles, one round for each. The first looks like a late duplicate of the handshake, so stateful
- * firewalls of Linux pass it on to a client. Its answer is a challenge ACK (RFC 5961), whose rate a kernel may limit.
- * The plain ACK is for the rest. It would not do alone: a kernel may ignore it if its random numbers look old.
+ * The TCP flags of the tickles, which are sent in one round each. The SYN-ACK looks like a late duplicate of the
+ * handshake, so Linux's stateful firewalls pass it on to a client. Its answer is a challenge ACK (RFC 5961), whose rate
+ * a kernel may limit. The plain ACK covers the remaining sockets. It would not be enough alone: a kernel may ignore it
+ * if its random sequence numbers look old.
  */
 export const TICKLE_FLAGS = { synAck: 0x12, ack: 0x10 };
 
-/** The end of a connection that is left, with the addresses as its socket sees them. */
+/** The surviving end of a connection, with the addresses as its socket sees them. */
 export interface HalfOpen {
   address: string;
   port: string;
   peer: string;
   peerPort: string;
-  /** The server's own address. It tells this connection from a new one with the same ports, to another backend. */
+  /**
+   * The server's own address. It distinguishes this connection from a new connection with the same ports, to another
+   * backend.
+   */
   responder: string;
 }
 
@@ -46,7 +50,9 @@ export function resetsText(all: readonly HalfOpen[], flags: number): string {
   return `${RESETS_REMOVAL}table ${RESETS_TABLE} {${parts.join('')}\n}\n`;
 }
 
-/** Before connection tracking. A chain of the type `route` finds the way to the new destination. */
+/**
+ * These chains run before connection tracking. A chain of the type `route` routes the packet to the new destination.
+ */
 function tickling({ ip, loopback }: typeof IPV4, sockets: readonly HalfOpen[], flags: number): string {
   const next = (field: keyof HalfOpen): string =>
     `numgen inc mod ${sockets.length} map { ${sockets.map((socket, i) => `${i} : ${socket[field]}`).join(', ')} }`;
@@ -63,8 +69,8 @@ function tickling({ ip, loopback }: typeof IPV4, sockets: readonly HalfOpen[], f
 }
 
 /**
- * After connection tracking, and before addresses are translated. The hook `output` sees programs of this host. The
- * elements expire in case swarmd crashes.
+ * These chains run after connection tracking, and before addresses are translated. The hook `output` sees programs of
+ * this host. The elements expire in case swarmd crashes.
  */
 function rejecting({ ip, type }: typeof IPV4, sockets: readonly HalfOpen[]): string {
   const keys = sockets.map((each) => [each.address, each.port, each.peer, each.peerPort, each.responder].join(' . '));

@@ -1,6 +1,7 @@
 /**
  * Our nftables table, `inet swarm`: its sets, maps and rules. The rules are the same on every node and never change.
- * Only the elements differ. Pure. docs/internals/networking.md follows a packet through it.
+ * Only the elements differ. The table balances virtual IPs and published ports over their backends (tasks), and
+ * isolates the overlay networks. Pure. docs/internals/networking.md follows a packet through it.
  */
 import { limits } from '../../lib/limits.js';
 import { LOCAL_QUERY, QUERIES_BY_HAND, QUERIES_TO_GATEWAYS, REDIRECTED_QUERY } from './dns-rules.js';
@@ -37,17 +38,18 @@ const map = (type: string, names: readonly number[] = []): SetSpec => ({
   isMap: true,
 });
 /**
- * A map whose keys end with the number of the chosen backend. nftables up to 1.0.2 accepts no calculated number in a
- * key of several parts, but accepts the priority of a packet. So the rule first stores the number there. This concerns
- * only the first packet of a connection, and to others such a low priority means no more than a band of a queue.
+ * A map whose keys end with the index of the chosen backend. nftables up to 1.0.2 accepts no calculated number in a key
+ * of several parts, but accepts the priority of a packet. So the rule first stores the index as the packet's priority.
+ * This concerns only the first packet of a connection, and to other programs such a low priority only selects a band of
+ * a queue.
  */
 const drawn = (key: string, value = 'ipv4_addr'): SetSpec => map(`${key} . classid : ${value}`);
 const DRAW = 'meta priority';
 
 export const SETS = {
   /**
-   * Our bridges, each also as a pair with itself, because a rule cannot compare two names; and the bridge of the
-   * ingress network.
+   * `bridges` are our bridges. `pairs` has each bridge paired with itself, because a rule cannot compare two names.
+   * `ingress` has the bridges of the ingress network.
    */
   bridges: set('ifname', [0]),
   pairs: set('ifname . ifname', [0, 1]),
@@ -58,21 +60,21 @@ export const SETS = {
   own_ports: set('inet_service'),
   own_ports_at: set('ipv4_addr . inet_service'),
   own_ports_at6: set('ipv6_addr . inet_service'),
-  /** This node's own addresses in its networks, without virtual ones. */
+  /** This node's own addresses in its networks, without virtual IPs. */
   gateways: set('ifname . ipv4_addr', [0]),
   node_addresses: map('ifname : ipv4_addr', [0]),
   node_addresses6: map('ifname : ipv6_addr', [0]),
-  /** The subnets of our networks, and those of all networks of the engine. */
+  /** `nets` are the subnets of our networks, and `inside` those of all networks of the engine. */
   nets: intervals('ipv4_addr'),
   nets6: intervals('ipv6_addr'),
   inside: intervals('ipv4_addr'),
   inside6: intervals('ipv6_addr'),
-  /** Address ranges of containers that users run by hand. */
+  /** The address ranges of standalone containers (`docker run`). */
   ranges: intervals('ipv4_addr'),
-  /** The ports for VXLAN, plain or encrypted, and among them that of WireGuard. */
+  /** `vxlan_ports` are the UDP ports of plain and encrypted VXLAN. `tunnel_ports` has only that of WireGuard. */
   vxlan_ports: set('inet_service'),
   tunnel_ports: set('inet_service'),
-  /** The other nodes, and those that may send us plain VXLAN. */
+  /** `members` are the host addresses of the other nodes, and `plain` those that may send us plain VXLAN. */
   members: set('ipv4_addr'),
   members6: set('ipv6_addr'),
   plain: set('ipv4_addr'),
@@ -80,16 +82,20 @@ export const SETS = {
   /** Bridges whose TCP segments must fit the tunnel (mtu.ts). */
   clamps: map('ifname : verdict', [0]),
   /**
-   * The ingress addresses of all nodes; the mark for the node by which a connection came in; and the way back to it.
+   * `nodes` are the ingress addresses of all nodes. `marks` sets the connection mark for the node by which a connection
+   * came in, and `back` maps that mark to the node's MAC address.
    */
   nodes: set('ipv4_addr'),
   nodes6: set('ipv6_addr'),
   marks: map('ether_addr : verdict'),
   back: map('mark : ether_addr'),
-  /** Virtual addresses: the number of backends, and the backends. */
+  /** For each virtual IP, `vips` has the chain that chooses a backend, and `backends` the backends' addresses. */
   vips: map('ifname . ipv4_addr : verdict', [0]),
   backends: drawn('ipv4_addr'),
-  /** Published ports: at every address of the node, and at one address. */
+  /**
+   * Published ports, at every address of the node or (`_at`) at one address. The `idle` sets have the ports without
+   * backends.
+   */
   ports: map('inet_proto . inet_service : verdict'),
   port_targets: map('inet_proto . inet_service : inet_service'),
   port_backends: drawn('inet_proto . inet_service'),
@@ -100,7 +106,7 @@ export const SETS = {
   port_at_backends: drawn('ipv4_addr . inet_proto . inet_service'),
   idle_at: set('ipv4_addr . inet_proto . inet_service'),
   /**
-   * Virtual addresses and published ports that have backends. If a packet to one of them reaches this node itself, no
+   * The virtual IPs and published ports that have backends. If a packet to one of them reaches this node itself, no
    * rule has translated it.
    */
   led_vips: set('ifname . ipv4_addr', [0]),
@@ -110,26 +116,26 @@ export const SETS = {
   /** Containers of this node, each as a pair with itself. */
   self: set('ipv4_addr . ipv4_addr'),
   self6: set('ipv6_addr . ipv6_addr'),
-  /** Addresses of containers that have ended. They expire in case no daemon runs that could remove them. */
+  /** Addresses of containers that have exited. They expire in case no daemon runs that could remove them. */
   gone: forgotten('ipv4_addr', limits.network_gone_max, 2 * limits.network_gone_ms),
   gone6: forgotten('ipv6_addr', limits.network_gone_max, 2 * limits.network_gone_ms),
 } as const satisfies Record<string, SetSpec>;
 
 export type SetName = keyof typeof SETS;
 export const isSetName = (name: string): name is SetName => Object.hasOwn(SETS, name);
-/** Whether the keys of this set end with the number of a backend. */
+/** Whether the keys of this set end with the index of a backend. */
 export const endsDrawn = (name: SetName): boolean => SETS[name].declared.includes('. classid :');
 
 /**
- * Timeouts of TCP connections into our networks, in seconds. They apply on the node by which a connection comes in, and
- * on the container's node.
+ * Short conntrack timeouts of TCP connections into our networks, in seconds. They apply on the node by which a
+ * connection comes in, and on the container's node.
  *
  * Connections without an answer: a client repeats its request after a second, then after two more (RFC 6298, section
  * 2). By then, the kernel has forgotten the backend that did not answer, and can choose another one. The same helps a
  * client that gave up and uses its port again.
  *
  * Ended connections: an engine forgets connections to a stopped container by their clients' addresses and ports (moby,
- * clearEndpointConnections), at a time of its own. If a client has used the port again by then, its new connection
+ * clearEndpointConnections), at an unpredictable time. If a client has used the port again by then, its new connection
  * breaks, because the container's node forgets where the answers go. Kernels use a port again after a second at the
  * earliest (RFC 6191; Linux, tcp_tw_reuse_delay). By then, the old connection is forgotten.
  */
@@ -153,9 +159,9 @@ const TRANSLATE: Record<string, string> = { n: 'to_vip', p: 'to_port', a: 'to_po
 >;
 
 /**
- * Names the chain that chooses one of this many backends, such as "n3_10.0.1.2". Backends take turns, and the kernel
- * counts turns in a rule, so each frontend has its own chain. Those that count nothing share one: frontends with a
- * single backend, and sticky ones, which have a capital letter.
+ * Returns the name of the chain that chooses one of this many backends, such as "n3_10.0.1.2". The choice is round
+ * robin, and the kernel keeps the counter in a rule, so each frontend has its own chain. Frontends that need no counter
+ * share chains: those with a single backend, and sticky frontends, whose chains have a capital letter.
  */
 export function chainFor(
   letter: Frontend,
@@ -166,23 +172,24 @@ export function chainFor(
   if (isSticky) return `${letter.toUpperCase()}${String(backends)}`;
   return [`${letter}${String(backends)}`, ...(backends > 1 ? where : [])].join('_');
 }
-/** The number of backends from which a chain of `chainFor` chooses. 0 for other chains. */
+/** Returns the number of backends from which a balancer chain chooses, or 0 for other chains. */
 export const backendsOf = (chain: string): number => Number(CHOOSING.exec(chain)?.[2] ?? 0);
 const CHOOSING = /^([npa])(\d+)(?:_|$)/i;
 
-/** Names the chain that limits the packets of a new TCP connection to this size. */
+/** Returns the name of the chain that clamps the MSS of a new TCP connection to fit this MTU. */
 export const clampChain = (mtu: number): string => `mtu_${String(mtu)}`;
 const CLAMPING = /^mtu_(\d+)$/;
 const TCP_IP_HEADERS = { ipv4: 40, ipv6: 60 };
-/** The kernel only ever lowers the option. */
+/** The kernel only ever lowers the MSS option. */
 const clampRules = (mtu: number): string[] =>
   Object.entries(TCP_IP_HEADERS).map(
     ([family, bytes]) => `meta nfproto ${family} tcp option maxseg size set ${mtu - bytes}`,
   );
 
 /**
- * Returns the rules of a chain that chooses a backend or clamps, or of one for a node by which connections come in
- * (from_). They name no map, because the kernel checks all elements of a map for each new rule that does.
+ * Returns the rules of a dynamic chain, which follow from its name: a chain that chooses a backend, clamps the MSS, or
+ * marks connections from another node (from_). The rules name no map, because the kernel checks all elements of a map
+ * for each new rule that does.
  */
 export function chainRules(name: string): string[] {
   const [, mtu] = CLAMPING.exec(name) ?? [];
@@ -240,27 +247,28 @@ const CHAINS: Record<string, string[]> = {
   // Both directions are clamped, so the node with the smallest MTU on the way decides, without any ICMP.
   entering: ['type filter hook postrouting priority 0', 'tcp flags & syn == syn oifname vmap @clamps'],
   // After connection tracking, and before addresses are translated. Marks connections with the node by which they came
-  // in through the ingress network. Their answers leave by the same node: the frame gets the hardware address of that
-  // node's bridge, so this node's routes do not matter.
+  // in through the ingress network. Their answers leave by the same node: the frame gets the MAC address of that node's
+  // bridge, so this node's routes do not matter.
   origin: [
     'type filter hook prerouting priority -150',
     `iifname @ingress ct direction reply ct mark and ${hex(MARK_MASK)} != 0 ether daddr set ct mark and ${hex(MARK_MASK)} map @back`,
     'meta l4proto tcp ct direction original ct reply ip saddr @gone jump ended',
     'meta l4proto tcp ct direction original ct reply ip6 saddr @gone6 jump ended',
     // For each packet: a client may use the same port again through another node, and answers must return through the
-    // last one.
+    // last of those nodes.
     'iifname @ingress ct direction original ether saddr vmap @marks',
   ],
-  // New connections through a virtual address or a published port get no answer, so clients repeat their requests. By
-  // then, the choice of this backend is forgotten, here or on the other node. A container of this node that connects to
-  // the address itself, because of an old answer of a name server, gets a reset at once.
+  // For packets to a container that has exited. New connections through a virtual IP or a published port get no answer,
+  // so clients repeat their requests. By then, the choice of this backend is forgotten, here or on the other node. A
+  // container of this node that connects to the address directly, because of an outdated DNS answer, gets a reset at
+  // once.
   ended: [
     'ct state new ct status dnat tcp flags & (syn | ack) == syn drop',
     'ct state new ip saddr . ip saddr != @self tcp flags & (syn | ack) == syn drop',
     'ct state new ip6 saddr . ip6 saddr != @self6 tcp flags & (syn | ack) == syn drop',
     'reject with tcp reset',
   ],
-  // Before the engine's rules, which take a port in host mode at every address, even at gateways and virtual ones.
+  // Before the engine's rules, which take a port in host mode at every address, even at gateways and virtual IPs.
   pre: [
     'type nat hook prerouting priority -101',
     QUERIES_TO_GATEWAYS,
@@ -305,8 +313,8 @@ const CHAINS: Record<string, string[]> = {
     'ip saddr . ip daddr @self masquerade',
     'oifname @ingress ct status dnat ip6 saddr @inside6 snat ip6 to oifname map @node_addresses6',
     'ip6 saddr . ip6 daddr @self6 masquerade',
-    // Another node's address may be from another subnet of the mesh. The engine would masquerade it on this bridge, as
-    // if it left that network. A translation to the same address prevents all others.
+    // Another node's address may be from another subnet of the ingress network. The engine would masquerade it on this
+    // bridge, as if it left that network. A translation to the same address prevents all other translations.
     'oifname @ingress ip saddr @nodes snat ip to ip saddr',
     'oifname @ingress ip6 saddr @nodes6 snat ip6 to ip6 saddr',
     // Tailscale masquerades all that it forwards. A client would get the gateway's address, which every node has.
@@ -320,7 +328,7 @@ const CHAINS: Record<string, string[]> = {
     'type filter hook forward priority 0',
     `iifname "${WIREGUARD}" drop`,
     'iifname != @bridges oifname @ingress ct state new jump arriving',
-    // With masquerading, a container's VXLAN packets would seem to come from a member.
+    // With masquerading, a container's VXLAN packets would seem to come from a node of the cluster.
     'ip saddr @inside ip daddr @members udp dport @vxlan_ports drop',
     'ip6 saddr @inside6 ip6 daddr @members6 udp dport @vxlan_ports drop',
     'iifname @bridges oifname @bridges jump between',
@@ -355,7 +363,7 @@ const CHAINS: Record<string, string[]> = {
   ],
   // Connections of this host itself. Once the first packet has left, the kernel remembers that it was not translated.
   asked_here: ['type filter hook output priority 0', 'ct state new jump missed'],
-  // A rule that runs while elements change may find neither the old nor the new ones. A client without an answer
+  // A rule that runs while elements change may find neither the old nor the new elements. A client without an answer
   // repeats its request, which is then translated. Connections that other programs have translated are left alone.
   missed: [
     'ct status dnat return',

@@ -1,6 +1,7 @@
 /**
- * Tries what a node does for its networks, with the same rules and lines, in a new network namespace. That has no way
- * out, and ends with the script, so nothing stays behind except modules that the kernel has loaded. Pure.
+ * Builds a script that tests whether this host supports overlay networks, and parses its output. The script creates the
+ * same rules and devices as a node does, in a new network namespace. The namespace is isolated and ends with the
+ * script, so nothing stays behind except modules that the kernel has loaded. Pure.
  */
 import { adviseModules, type DistributionPackaging } from '../distributions.js';
 import { buildBridgeFilterLine, buildErrorFilterLines, buildErrorPairLines, buildVxlanLines } from './device-lines.js';
@@ -16,14 +17,14 @@ export const ESSENTIAL_PARTS = ['rules', 'devices'] as const;
 export type EssentialPartName = (typeof ESSENTIAL_PARTS)[number];
 type Part = EssentialPartName | OptionalPartName;
 
-/** Gets the script as its input. */
+/** The command that runs the script, which it gets on stdin. */
 export const TRIAL_COMMAND = ['unshare', '--net', 'sh', '-s'] as const;
 
 const VNI = 4096;
 const ADDRESS = '192.0.2.1'; // RFC 5737
 const MTU = 1450;
 const SOCKET = { address: ADDRESS, port: '1', peer: ADDRESS, peerPort: '2', responder: ADDRESS };
-/** One of each kind that records add to the table. */
+/** One chain of each kind that is added to the table at runtime. */
 const CHAINS = [chainFor('n', [], 1, false), chainFor('p', [], 2, true), fromChain(1), clampChain(MTU)];
 
 const feed = (command: string, lines: readonly string[]): string => `${command} <<'END'\n${lines.join('\n')}\nEND`;
@@ -48,7 +49,7 @@ const STEPS: Record<Part, () => string[]> = {
   tc: () => [feed('ip -batch -', buildErrorPairLines(VNI)), feed('tc -batch -', buildErrorFilterLines(VNI))],
 };
 
-/** The optional parts need the essential ones before them. The script ends with 0 whatever they do. */
+/** The essential parts must come before the optional parts. The script exits with 0 even if parts fail. */
 export function buildTrialScript(parts: readonly Part[]): string {
   const steps = parts.map((part) => {
     const commands = STEPS[part]().map((command) => `{ ${command}\n}`);
@@ -57,7 +58,10 @@ export function buildTrialScript(parts: readonly Part[]): string {
   return `exec 2>&1; export LC_ALL=C\n${steps.join('')}`;
 }
 
-/** `untried` says nothing about the host's networks. `no program`: one that the part runs is missing. */
+/**
+ * `untried` means that the trial could not run, which says nothing about the host's networks. `no program` means that a
+ * program which the part needs is missing.
+ */
 export interface TrialResult {
   verdict: 'works' | 'refused' | 'no program' | 'untried';
   /** The error, in one line. */
@@ -68,7 +72,7 @@ export const isForbidden = (output: string): boolean => /not permitted|permissio
 /** The exit codes of a shell for a program that is missing, or cannot be executed. */
 const NOT_RUN = ['126', '127'];
 
-/** `output`: all that TRIAL_COMMAND has printed. */
+/** `output` is everything that TRIAL_COMMAND has printed. */
 export function readTrial(output: string, part: Part): TrialResult {
   const ends = output.matchAll(/([^]*?)@end (\w+) (\d+)\n/g);
   const [, said = output, , code] = [...ends].find((end) => end[2] === part) ?? [];
@@ -78,7 +82,7 @@ export function readTrial(output: string, part: Part): TrialResult {
   return { verdict: code === undefined || isForbidden(said) ? 'untried' : 'refused', detail };
 }
 
-/** nft names each line that follows from the first error, and underlines it. */
+/** Keeps the first two lines: nft also reports each error that follows from the first, and underlines it. */
 function summarize(said: string): string {
   const lines = said.split('\n').map((line) => line.replace(/^\S*stdin:[\d:-]+ /, '').trim());
   return lines
@@ -87,7 +91,7 @@ function summarize(said: string): string {
     .join(' ');
 }
 
-/** What it means that the kernel or a tool has refused an essential part. */
+/** The messages for an essential part that the kernel or a tool has rejected. */
 export const REFUSALS: Record<EssentialPartName, string> = {
   rules: 'nft cannot load the rules of overlay networks',
   devices: 'the kernel cannot create the bridge and VXLAN device of an overlay network',

@@ -1,4 +1,4 @@
-/** Errors about access by name and role. */
+/** Errors of role-based access control for users. */
 import { row } from './row.js';
 
 export const access = {

@@ -1,6 +1,6 @@
 import { row } from './row.js';
 
-/** Why the managers refuse or give up a backup or a restore of a volume. */
+/** Errors with which the managers reject or abort a backup or a restore of a volume or a stack. */
 export const backupRuns = {
   BACKUP_IMPOSSIBLE: row('cannot back up the volume {name}: {why}', 'FAILED_PRECONDITION'),
   RESTORE_IMPOSSIBLE: row('cannot restore the volume {name}: {why}', 'FAILED_PRECONDITION'),

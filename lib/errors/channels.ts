@@ -1,6 +1,6 @@
 import { row } from './row.js';
 
-/** Refusals and failures of channels for alerts. No message contains a part of a channel's URL. */
+/** Errors of alert channels. No message contains any part of a channel's URL. */
 export const channels = {
   CHANNEL_URL_INVALID: row('invalid URL of an alert channel: {why}', 'INVALID_ARGUMENT'),
   CHANNEL_EXISTS: row('the alert channel {name} already has this URL', 'ALREADY_EXISTS'),

@@ -1,11 +1,11 @@
 import { row } from './row.js';
 
-/** Refusals of requests about services, nodes, networks, secrets and configs. */
+/** Errors that reject requests about services, nodes, networks, secrets and configs. */
 export const control = {
   NOT_FOUND: row('{kind} {ref} not found', 'NOT_FOUND'),
   // Clients of the Docker API would interpret a 404 as a missing service.
   NETWORK_UNKNOWN: row('network {ref} not found', 'NOT_FOUND', false, 500),
-  // Scripts compare the first words, which are Docker's.
+  // Scripts match the beginning of these messages, which is the same as Docker's.
   NETWORK_GOING: row(
     'network with name {name} already exists: it was removed, and disappears when its last tasks have ended ({tasks})',
     'ALREADY_EXISTS',

@@ -1,6 +1,6 @@
 import { row } from './row.js';
 
-/** Refusals and failures of `swarm dns`. No message contains a credential. */
+/** Errors of `swarm dns`. No message contains a credential. */
 export const dns = {
   DNS_ZONE_EXISTS: row(
     'the swarm already has the zone {zone}. Change its credential or settings with "swarm dns update {zone}"',

@@ -1,6 +1,6 @@
 import { row } from './row.js';
 
-/** Errors that any part may throw. */
+/** Errors that any component may throw. */
 export const general = {
   INTERNAL: row('internal error: {detail}', 'INTERNAL'),
   LIMIT_REACHED: row('{what} is limited to {limit}', 'RESOURCE_EXHAUSTED', true),

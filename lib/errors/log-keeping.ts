@@ -1,6 +1,6 @@
 import { row } from './row.js';
 
-/** The lines that nodes keep. */
+/** Errors of searches in the task logs that nodes retain. */
 export const logKeeping = {
   LOG_PATTERN_INVALID: row(
     'the pattern is invalid: {why}. Patterns are RE2 regular expressions: to match one of ( ) [ ] . * + ? | ^ $, put a backslash before it',

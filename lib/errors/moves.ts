@@ -1,6 +1,6 @@
 import { row } from './row.js';
 
-/** Refusals and failures of moves of volumes. */
+/** Errors of moves of volumes between nodes. */
 export const moves = {
   MOVE_REFUSED: row('cannot move the volume {name}: {why}', 'FAILED_PRECONDITION'),
   MOVE_NEEDLESS: row('the volume {name} is already on {node}', 'ALREADY_EXISTS'),

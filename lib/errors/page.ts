@@ -1,6 +1,6 @@
 import { row } from './row.js';
 
-/** Errors of the page. */
+/** Errors of the web UI. Their codes call it "page". */
 export const page = {
   PAGE_REQUEST_INVALID: row('invalid {field}: {why}', 'INVALID_ARGUMENT'),
   PAGE_ROLE_REFUSED: row(

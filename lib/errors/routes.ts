@@ -1,6 +1,6 @@
 import { row } from './row.js';
 
-/** Refusals of routes. */
+/** Errors about HTTP routes. */
 export const routes = {
   INVALID_ROUTE: row('invalid route "{route}": {why}', 'INVALID_ARGUMENT'),
   ROUTE_IN_USE: row(

@@ -1,4 +1,4 @@
-/** A row of the error table (table.ts). */
+/** The definition of one error, which is a row of the error table (table.ts). */
 
 /** Names of the gRPC status codes that we use (grpc/grpc, doc/statuscodes.md). */
 export type GrpcStatusName =
@@ -18,8 +18,8 @@ export type GrpcStatusName =
 
 export interface Row {
   /**
-   * What happened, to what, and what to do. `{name}` is replaced. Scripts compare Docker's texts, so those must not
-   * change.
+   * What happened, to what, and what to do. Each `{name}` is replaced by a parameter. Messages copied from Docker must
+   * not change, since scripts match them.
    */
   message: string;
   grpcStatus: GrpcStatusName;
@@ -30,8 +30,7 @@ export interface Row {
 }
 
 /**
- * HTTP status of each gRPC status in the Docker API. A row may have another one if clients rely on Docker's status
- * there.
+ * HTTP status of each gRPC status in the Docker API. A row may override it if clients rely on Docker's status there.
  */
 const HTTP_STATUS: Readonly<Record<GrpcStatusName, number>> = {
   INVALID_ARGUMENT: 400,
@@ -49,6 +48,7 @@ const HTTP_STATUS: Readonly<Record<GrpcStatusName, number>> = {
   INTERNAL: 500,
 };
 
+/** Defines an error. */
 export const row = <const M extends string>(
   message: M,
   grpcStatus: GrpcStatusName,

@@ -1,6 +1,6 @@
 import { row } from './row.js';
 
-/** Refusals and failures of work on the data of volumes. */
+/** Errors of operations on the data of volumes. */
 export const volumes = {
   VOLUME_AMBIGUOUS: row(
     '{count} nodes have separate data in a volume {name}. Name one of them: {refs}',

@@ -1,3 +1,7 @@
+/**
+ * Fills the gaps in this manager's copy of a history (the timeline, or the resource usage) from the other managers.
+ * Histories are not replicated by raft: each manager stores its own copy.
+ */
 import { Backoff } from '../backoff.js';
 import type { Cancel, Clock, Millis } from '../clock.js';
 import { messageOf, SwarmError } from '../errors.js';
@@ -5,11 +9,11 @@ import type { Log } from '../log.js';
 import type { Random } from '../random.js';
 import { SingleFlight } from '../single-flight.js';
 
-/** A connection to another holder of a history. Its calls reject with a SwarmError. */
+/** A connection to another manager with a copy of the history. Its calls reject with a SwarmError. */
 export type Peer<Calls> = Calls & { readonly addr: string; close(): void };
 
 export interface CatchUpOptions<Calls> {
-  /** Connects to the other holders. */
+  /** Connects to the other managers. */
   peers: () => Peer<Calls>[];
   clock: Clock;
   random: Random;
@@ -19,13 +23,13 @@ export interface CatchUpOptions<Calls> {
 export interface Fetcher<Calls> {
   /** The name of the history, for the log. */
   history: string;
-  /** The bounds of the growing pause between two attempts. */
+  /** The initial and maximum delay between two attempts. */
   pause: { first: Millis; most: Millis };
-  /** One attempt. Returns whether the history is known to be complete. */
+  /** Makes one attempt. Returns whether the history is known to be complete. */
   fetch: (catchUp: CatchUp<Calls>) => Promise<boolean>;
 }
 
-/** Fetches what a history lacks from its other holders, one attempt at a time, until it is complete. */
+/** Fetches missing data from peers, one attempt at a time, and retries with backoff until the history is complete. */
 export class CatchUp<Calls> {
   readonly #options: CatchUpOptions<Calls> & Fetcher<Calls>;
   readonly #backoff: Backoff;
@@ -53,7 +57,10 @@ export class CatchUp<Calls> {
     this.#cancel();
   }
 
-  /** Runs `work` for all peers at once, so that a silent one delays no other. Failures are only logged. */
+  /**
+   * Runs `work` for all peers at once, so that an unresponsive peer does not delay the others. Failures are only
+   * logged.
+   */
   async withPeers(work: (peer: Calls, signal: AbortSignal) => Promise<void>): Promise<void> {
     const { peers, history, log } = this.#options;
     const visit = async (peer: Peer<Calls>): Promise<void> => {

@@ -1,9 +1,10 @@
 /**
- * A LevelDB for history: data that its owner can do without. Values are sealed with the owner's cipher. Keys are not,
- * and must sort before "~".
+ * An encrypted LevelDB for history data, such as the timeline, whose loss is acceptable. Values are sealed (encrypted)
+ * with the owner's cipher. Keys are not, and must sort before "~".
  *
- * Owns: its folder, and one damaged, sealed predecessor beside it. Opens at the first use, and again after a failure.
- * Never: stops the process, or lets a change of keys fail. It gives up its content instead, and tells its owner.
+ * The database owns its folder, and at most one damaged predecessor beside it, which is also encrypted. It opens on
+ * first use, and again after a failure. It never stops the process, and never makes a key rotation fail. It discards
+ * its content instead, and calls `onLost`.
  */
 import { readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -23,7 +24,7 @@ import { trySystemCall } from '../system-errors.js';
 
 type Sealing = Pick<Cipher, 'keyId' | 'keyIdOf' | 'seal' | 'open' | 'alsoSeals'>;
 
-/** For an owner without keys. */
+/** The cipher for an owner without keys. */
 export const UNSEALED: Sealing = {
   keyId: '',
   keyIdOf: () => '',
@@ -37,9 +38,9 @@ export interface SealedDbOptions {
   cipher: Sealing;
   clock: Clock;
   log: Log;
-  /** Called when the content is gone. All calls that were made before then fail, and later ones find it empty. */
+  /** Called when the content is lost. All calls made before then fail, and later calls find an empty database. */
   onLost: () => void;
-  /** Default: asks the system. */
+  /** By default, asks the operating system. */
   freeBytes?: ((folder: string) => number) | undefined;
 }
 
@@ -47,25 +48,25 @@ export interface KeyRange {
   gt?: string;
   gte?: string;
   lt?: string;
-  /** The most records to return. */
+  /** The maximum number of records to return. */
   limit: number;
 }
 
-/** Without a value, it deletes the record. */
+/** A write without a value deletes the record. */
 export type Write = readonly [key: string, value?: Uint8Array];
 
 export type HistoryDb = Pick<
   SealedDb,
   'get' | 'read' | 'write' | 'compress' | 'decompress' | 'compact' | 'room' | 'close'
 >;
-/** Makes the database of a history. `onLost`: see SealedDbOptions. */
+/** Creates the database of a history. For `onLost`, see SealedDbOptions. */
 export type OpenDb = (onLost: () => void) => HistoryDb;
 
 type Db = Level<string, Uint8Array>;
 
 /** After a failure that left the content in place, calls fail at once for this long. */
 const PAUSE: Millis = 10_000;
-/** Sealed data does not compress. The defaults would take 16 MB of memory. */
+/** Encrypted data does not compress. The defaults would take 16 MB of memory. */
 const TUNING = {
   valueEncoding: 'view',
   compression: false,
@@ -79,11 +80,16 @@ const inflate = promisify(inflateRaw);
 
 class Damaged extends Error {}
 
-/** Calls run one after the other. They reject with HISTORY_UNAVAILABLE, whose cause is already logged. */
+/** Calls are serialized. They reject with HISTORY_UNAVAILABLE, whose cause is already logged. */
 export class SealedDb {
-  /** For owners whose values compress: sealed data does not. Both work in other threads. */
+  /**
+   * Owners must compress values before writing them, since encrypted data does not compress. This and `decompress` run
+   * in the thread pool.
+   */
   readonly compress: (content: Buffer) => Promise<Buffer> = promisify(deflateRaw);
-  /** With the `size` of the result, that takes one trip to the other thread instead of one for each 16 KiB. */
+  /**
+   * If the `size` of the result is given, this takes one round trip to the thread pool instead of one for each 16 KiB.
+   */
   readonly decompress = (stored: Uint8Array, size = 0): Promise<Buffer> =>
     inflate(stored, { chunkSize: Math.max(size + 1, constants.Z_DEFAULT_CHUNK) });
   readonly #options: SealedDbOptions;
@@ -93,7 +99,9 @@ export class SealedDb {
   #losses = 0;
   #failure: { until: Millis; detail: string } | undefined;
 
-  /** Create it before the cipher's keys can change, and close it after that has ended. */
+  /**
+   * Create the database before the cipher's keys can be rotated, and close it only after all rotations have finished.
+   */
   constructor(options: SealedDbOptions) {
     this.#options = options;
     this.#unregister = options.cipher.alsoSeals(() => this.#reseal());
@@ -114,7 +122,7 @@ export class SealedDb {
     });
   }
 
-  /** Writes all or nothing. After a failure, it is not known which. */
+  /** Writes atomically. After a failure, it is unknown whether the writes were applied. */
   write(writes: readonly Write[]): Promise<void> {
     return this.#use((db) => this.#write(db, writes));
   }
@@ -125,14 +133,14 @@ export class SealedDb {
   }
 
   /**
-   * Returns by how many bytes the content may grow before it takes the room that the raft log needs. If that is
-   * negative, the owner should delete as much, down to limits.history_kept_bytes.
+   * Returns by how many bytes the content may grow before it takes the disk space that the raft log needs. If the
+   * result is negative, the owner should delete that much, but keep limits.history_kept_bytes.
    */
   room(): number {
     const { dir, freeBytes: free = freeBytes } = this.#options;
     const bytes = trySystemCall(
       () => free(dir),
-      () => undefined, // the daemon's own check of the disk reports it
+      () => undefined, // the daemon's disk check reports this
     );
     return (bytes ?? Infinity) - limits.history_leaves_free_bytes;
   }
@@ -170,7 +178,7 @@ export class SealedDb {
     return this.#db;
   }
 
-  /** It syncs, since a hole that a power failure leaves in LevelDB's log would count as damage. */
+  /** Writes are synced, since a hole that a power failure leaves in LevelDB's log would count as damage. */
   #write(db: Db, writes: readonly Write[]): Promise<void> {
     const { cipher } = this.#options;
     return db.batch(
@@ -187,7 +195,7 @@ export class SealedDb {
     const reason = messageOf(error);
     await this.#shut();
     if (isDamage(error)) {
-      const keep = cipher !== UNSEALED; // no change of keys would ever remove that copy
+      const keep = cipher !== UNSEALED; // no key rotation would ever remove that copy
       log.error({ dir, reason, ...(keep && { kept_in: this.#aside }) }, 'a history is damaged, and begins again');
       if (await this.#discard({ keep })) return;
     } else if (isDiskFull(error) && (await sizeOf(dir)) + (await sizeOf(this.#aside)) > 2 * limits.history_kept_bytes) {
@@ -213,7 +221,7 @@ export class SealedDb {
     }
   }
 
-  /** Leaves nothing on the disk that an earlier key opens. */
+  /** Re-encrypts all records with the current key, and leaves nothing on the disk that an earlier key can decrypt. */
   async #reseal(): Promise<void> {
     const { dir, cipher, log } = this.#options;
     const resealSome = async (db: Db, gt: string): Promise<string | undefined> => {
@@ -226,7 +234,8 @@ export class SealedDb {
       return records.at(-1)?.[0];
     };
     try {
-      // If a record and its successor are both only in LevelDB's log, a compaction writes both into one file.
+      // Compact first: if a record and its new version are both only in LevelDB's log, a compaction writes both into
+      // one file.
       await this.#use(compactFiles);
       for (let last: string | undefined = ''; last !== undefined;) {
         const after: string = last;
@@ -261,7 +270,7 @@ const isDamage = (error: unknown): boolean =>
 
 const remove = (dir: string): Promise<void> => rm(dir, { recursive: true, force: true });
 
-/** Returns the bytes of the files in a folder, as far as they can be read. */
+/** Returns the total size of the files in a folder. Ignores files that cannot be read. */
 export async function sizeOf(dir: string): Promise<number> {
   const [names] = await Promise.allSettled([readdir(dir)]);
   if (names.status === 'rejected') return 0;

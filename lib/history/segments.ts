@@ -1,12 +1,19 @@
+/**
+ * A history, such as the timeline, is stored as a series of segments. A segment consists of a small head record with
+ * its metadata, and of the records with its content.
+ */
 import type { HistoryDb, Write } from './sealed-db.js';
 
-/** How one series of segments is stored. A segment is a small head, and records with its content. */
+/** How one series of segments is stored. */
 export interface Layout<Head> {
-  /** The key of a head is `headPrefix` and the id. Those of the content begin with `contentPrefix` and the id. */
+  /**
+   * The key of a head is `headPrefix` followed by the id. The keys of the content begin with `contentPrefix` and the
+   * id.
+   */
   headPrefix: string;
   contentPrefix: string;
   codec: { encode(head: Head): Uint8Array; decode(bytes: Uint8Array): Head };
-  /** Ids sort as text, oldest first. They are not sealed. */
+  /** Ids sort as text, oldest first. They are stored unencrypted. */
   idOf(head: Head): string;
   bytesOf(head: Head): number;
   contentKeysOf(head: Head): string[];
@@ -15,8 +22,8 @@ export interface Layout<Head> {
 const HEADS_AT_ONCE = 500;
 
 /**
- * A series of segments that stays within its bounds by deleting the oldest. It keeps their heads in memory, as a part of
- * the index of a HistoryStore.
+ * A series of segments that stays within a size limit by deleting the oldest. The heads are cached in memory, as a part
+ * of the index of a HistoryStore.
  */
 export class Segments<Head> {
   readonly #db: HistoryDb;
@@ -43,11 +50,14 @@ export class Segments<Head> {
     return this.#heads.reduce((sum, head) => sum + this.#layout.bytesOf(head), 0);
   }
 
-  /** Adds a segment, or replaces the one with its id. `writes` has its content, and is stored together with the head. */
+  /**
+   * Adds a segment, or replaces the segment with the same id. `writes` contains its content, which is stored atomically
+   * with the head.
+   */
   put(head: Head, writes: readonly Write[]): Promise<void> {
     return this.putAll([head], writes);
   }
-  /** The same for several, with one write. */
+  /** Like `put`, for several segments in one write. */
   async putAll(heads: readonly Head[], writes: readonly Write[]): Promise<void> {
     const layout = this.#layout;
     const records = heads.map((head): Write => [layout.headPrefix + layout.idOf(head), layout.codec.encode(head)]);
@@ -63,17 +73,20 @@ export class Segments<Head> {
     this.#heads = all;
   }
 
-  /** Returns how many of the oldest segments must go so that at most `most` bytes stay. */
+  /** Returns how many of the oldest segments must be deleted so that at most `maxBytes` remain. */
   surplus(most: number): number {
     let left = this.bytes;
     return left <= most ? 0 : this.#heads.findIndex((head) => (left -= this.#layout.bytesOf(head)) <= most) + 1;
   }
 
-  /** Deletes the oldest segments, together with `writes`, and frees their space on the disk. */
+  /** Deletes the oldest segments, applies `writes` in the same batch, and frees their space on the disk. */
   deleteOldest(count: number, writes: readonly Write[] = []): Promise<void> {
     return this.delete(this.#heads.slice(0, count), writes);
   }
-  /** The same for any segments, in the order of their ids. It rewrites the content between them. */
+  /**
+   * Like `deleteOldest`, for any segments, which must be sorted by id. The compaction rewrites the content between
+   * them.
+   */
   async delete(heads: readonly Head[], writes: readonly Write[] = []): Promise<void> {
     const layout = this.#layout;
     const [first, last] = [heads[0], heads.at(-1)];
@@ -86,7 +99,10 @@ export class Segments<Head> {
   }
 }
 
-/** Yields the values whose keys begin with `prefix`, in order. It opens `limit` of them in one turn of the event loop. */
+/**
+ * Yields the values whose keys begin with `prefix`, in order. Decrypts at most `limit` values in one turn of the event
+ * loop.
+ */
 export async function* valuesUnder(db: HistoryDb, prefix: string, limit: number): AsyncGenerator<Uint8Array> {
   for (let gt: string | undefined = prefix; gt !== undefined;) {
     const records = await db.read({ gt, lt: `${prefix}~`, limit });

@@ -3,11 +3,11 @@ import { Mutex } from '../mutex.js';
 import type { HistoryDb, OpenDb } from './sealed-db.js';
 
 /**
- * A history's database, with the index that its owner keeps of it in memory. The index is loaded at the first use, and
- * again after a failure or a loss, so it never describes records that are not there.
+ * The database of a history (such as the timeline), with an in-memory index of its records. The index is loaded on
+ * first use, and again after a failure or a loss of the content, so it never describes records that do not exist.
  */
 export class HistoryStore<Index> {
-  /** Write to it only inside `use`. */
+  /** Write to the database only inside `use`. */
   readonly db: HistoryDb;
   readonly #load: (db: HistoryDb) => Promise<Index>;
   readonly #mutex = new Mutex();
@@ -22,7 +22,7 @@ export class HistoryStore<Index> {
     this.db = {
       get: (key) => db.get(key),
       read: (range) => db.read(range),
-      // Work that began before a loss must not write into the new, empty database.
+      // Work that began before the content was lost must not write into the new, empty database.
       write: async (writes) => this.#index && db.write(writes),
       compress: db.compress,
       decompress: db.decompress,
@@ -32,20 +32,20 @@ export class HistoryStore<Index> {
     };
   }
 
-  /** Runs one piece of work after the other. Rejects with HISTORY_UNAVAILABLE. */
+  /** Runs `work` with the index, under a lock. Rejects with HISTORY_UNAVAILABLE. */
   use<Result>(work: (index: Index) => Promise<Result> | Result): Promise<Result> {
     return this.#mutex.run(async () => {
       try {
         return await work(await (this.#index ??= this.#load(this.db)));
       } catch (error) {
-        this.#index = undefined; // a write that has failed may be on the disk
+        this.#index = undefined; // a failed write may still be on the disk
         throw error;
       }
     });
   }
 }
 
-/** Returns undefined if the database has failed, which it logs itself. */
+/** Returns undefined if the database has failed. The database has already logged that. */
 export async function unlessUnavailable<Result>(work: Promise<Result>): Promise<Result | undefined> {
   try {
     return await work;

@@ -1,15 +1,15 @@
-/** Limits of access by name and role. */
+/** Limits of role-based access control. A grant is a user's certificate or web UI sign-in, with its name and role. */
 import { DAY } from '../clock.js';
 
 export const access = {
-  /** How long a sign-in lasts, unless its link says otherwise. */
+  /** The default and maximum lifetime of a sign-in to the web UI. */
   sign_in_ms: 30 * DAY,
   sign_in_ms_max: 90 * DAY,
-  /** The same for a certificate. */
+  /** The default and maximum lifetime of a user's certificate. */
   certificate_ms: 365 * DAY,
   certificate_ms_max: 3_650 * DAY,
-  /** Certificates, sign-ins and unused links. */
+  /** The total number of certificates, sign-ins and unused sign-in links. */
   grants_max: 2_000,
-  /** The stacks of one grant, and also what it shares with them. */
+  /** The number of `--stack` values of one grant, and also of its `--share` values. */
   grant_names_max: 100,
 } as const;

@@ -1,50 +1,55 @@
 /** Limits of the Docker API and the other servers of a daemon. */
 export const api = {
-  /**
-   * Ids of programs in containers of other nodes that a manager remembers. Clients ask about a program until it has
-   * ended.
-   */
+  /** Exec ids of other nodes' containers that a manager remembers. Clients inspect an exec until it has exited. */
   programs_known_max: 10_000,
-  /** Connections to the port of `--api` that have not shown a certificate yet. A client needs some milliseconds. */
+  /** Connections to the port of `--api` that have not presented a certificate yet. A client needs some milliseconds. */
   api_handshakes_max: 500,
-  /** Connections of administrators to one socket or port. A panel follows each container with one or two. */
+  /**
+   * Connections of administrators to one socket or port. A dashboard may hold one or two connections for each
+   * container.
+   */
   admin_connections_max: 30_000,
   /** Connections to the port of `--metrics`. Each Prometheus server needs one. */
   metrics_connections_max: 100,
-  /** Connections to the read-only socket without a request, and with one. A monitor may follow every container. */
+  /** Idle and active connections to the read-only socket. A monitoring tool may follow every container. */
   read_only_idle_max: 256,
   read_only_requests_max: 512,
-  /** Path and headers of a request there. It needs no credentials, and a filter with a thousand ids fits. */
+  /**
+   * The path and headers of a request to the read-only socket, which needs no credentials. A filter with a thousand ids
+   * fits.
+   */
   read_only_header_bytes_max: 64 * 1024,
-  /** Requests that wait behind another on one connection to these two. Usual clients wait for each answer. */
+  /**
+   * Pipelined requests on one connection without credentials, such as to the read-only socket or the metrics port. Most
+   * clients wait for each response.
+   */
   pipelined_requests_max: 8,
-  /** The same for administrators. */
+  /** Pipelined requests on one connection of an administrator. */
   admin_pipelined_requests_max: 256,
   /**
-   * Milliseconds that a container started by hand may wait until this node has created its network. The engine creates
-   * one at a time, besides its other work.
+   * How long a standalone container may wait for this node to create its network. The engine creates one network at a
+   * time, besides its other work.
    */
   attach_wait_ms: 60_000,
-  /** The same on a worker, which cannot know whether the network will exist. */
+  /** The same wait on a worker, which cannot know whether the network will exist. */
   attach_guess_ms: 5_000,
   /**
-   * Unread events that a client of the Docker API may leave in memory. Even a thousand sleeping clients must leave room
-   * for the rest.
+   * Unread events that are buffered for one client of the Docker API. Even a thousand stalled clients must not exhaust
+   * the memory.
    */
   api_unread_bytes_max: 256 * 1024,
   /**
-   * Headers of a request to the Docker API. Docker has the same limit: builds send all credentials of the user, and
-   * arguments.
+   * Headers of a request to the Docker API. Docker has the same limit: builds send all of the user's credentials and
+   * the build arguments in headers.
    */
   api_header_bytes_max: 1024 * 1024,
-  /**
-   * Nesting of the JSON in a request. Code that walks through it could exhaust the stack. Real ones need ten levels.
-   */
+  /** Nesting depth of the JSON in a request. Recursive code could overflow the stack. Real requests need ten levels. */
   json_depth_max: 64,
-  /** Values of the JSON in a request. Three bytes, `{},`, can stand for a whole message with all its defaults. */
+  /** Values of the JSON in a request. Three bytes, `{},`, can expand to a whole message with all its defaults. */
   json_values_max: 100_000,
   /**
-   * Mounts of the API's sockets in one container. Each is compared with all other mounts. Real ones have one or two.
+   * Mounts of the API's sockets in one container. Each is compared with all other mounts. Real containers have one or
+   * two.
    */
   socket_mounts_max: 16,
   /** Names and addresses of a manager that serves the Docker API over the network. */

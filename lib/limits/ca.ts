@@ -1,16 +1,16 @@
 /** Limits of certificates and their authorities. */
 export const ca = {
-  /** A certificate request. One for a P-256 key has about 400 bytes, and anybody may send one. */
+  /** The size of a certificate request, which anybody may send. A request for a P-256 key has about 400 bytes. */
   csr_bytes_max: 16 * 1024,
   /**
-   * Root certificates of a node. It has one, two while the cluster's root is replaced, and three if another replacement
-   * follows meanwhile.
+   * Root certificates of a node. A node normally has one, two during a root rotation, and three if another rotation
+   * begins meanwhile.
    */
   node_roots_max: 8,
   /** Certificate and key of a root that a user provides. With RSA and 4096 bits, they have 6 KiB. */
   root_bytes_max: 32 * 1024,
   /** Endpoints of external CAs, which replace each other when one fails. */
   external_cas_max: 16,
-  /** An external CA's answer. swarmkit has the same limit. */
+  /** The size of an external CA's response. swarmkit has the same limit. */
   external_ca_answer_bytes_max: 128 * 1024,
 } as const;

@@ -1,36 +1,41 @@
-/** Limits of the records that the leader keeps in DNS. */
+/** Limits of the DNS records that the leader maintains at DNS providers. */
 export const dns = {
   dns_zones_max: 100,
-  /** In each list of a zone's settings. */
+  /** Names in each list of a zone's settings. */
   dns_listed_names_max: 100,
-  /** With what is said about each, they must fit into one raft entry. */
+  /** Managed names. Together with the status of each, they must fit into one raft entry. */
   dns_names_max: 1_000,
   dns_detail_bytes_max: 300,
   dns_secret_bytes_max: 4_096,
   /** A zone is read as a whole. */
   dns_zone_records_max: 50_000,
   dns_answer_bytes_max: 16 * 1024 * 1024,
-  /** One request to a provider. A failover must not wait long for one that hangs. */
+  /** The timeout of one request to a provider. A failover must not wait long for a request that hangs. */
   dns_request_ms: 10_000,
-  /** The longest pause that a provider can ask for. Cloudflare blocks for five minutes. */
+  /** The longest Retry-After that a provider can request. Cloudflare blocks for five minutes. */
   dns_retry_after_ms_max: 300_000,
-  /** In one request. Cloudflare's free plan takes 200, and a DNS message has at most 64 KiB. */
+  /** Records in one request. Cloudflare's free plan accepts 200, and a DNS message has at most 64 KiB. */
   dns_batch_records_max: 100,
-  /** After so many refused requests, the other names wait for the next round. */
+  /** After this many rejected requests, the other names wait for the next round. */
   dns_refusals_max: 20,
-  /** Of each family, for one name. Both kinds of answer then fit into a datagram of 512 bytes. */
+  /**
+   * Addresses of one name, for each IP family. The A and the AAAA response then each fit into a datagram of 512 bytes.
+   */
   dns_addresses_max: 8,
-  /** A proxy that is back within this time keeps its address. */
+  /** A proxy that recovers within this time keeps its address in DNS. */
   dns_grace_ms: 2_000,
-  /** How long an address stays out after a failure. It doubles with each further one. */
+  /** How long an address stays out of DNS after a failure. The time doubles with each further failure. */
   dns_hold_ms: 30_000,
   dns_hold_ms_max: 600_000,
-  /** After this time without a failure, the earlier ones are forgotten. */
+  /** After this time without a failure, earlier failures are forgotten. */
   dns_quiet_ms: 3_600_000,
-  /** For a change to reach all name servers of the zone. */
+  /** The time for a change to propagate to all name servers of the zone. */
   dns_spread_ms: 3_000,
-  /** Records outlast their route, so that removing and deploying a stack leaves no "no such name" in caches. */
+  /**
+   * Records are kept this long after their route is removed, so that removing and redeploying a stack leaves no
+   * NXDOMAIN in caches.
+   */
   dns_unused_ms: 300_000,
-  /** How often a zone is read without a cause: to repair records, and to notice a revoked credential. */
+  /** How often a zone is read even if nothing has changed: to repair records, and to notice a revoked credential. */
   dns_check_ms: 300_000,
 } as const;

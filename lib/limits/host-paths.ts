@@ -1,32 +1,48 @@
-/** The sources of bind mounts. */
+/** Limits and timeouts for host paths, which are the sources of bind mounts, and for their conversion to volumes. */
 export const hostPaths = {
-  /** Paths in one question to a node, which starts a process for each. */
+  /** Paths in one request to a node, which starts a process for each. */
   host_paths_asked_max: 200,
-  /** A node looks at its paths for this long. A disk needs milliseconds, and a dead network mount never answers. */
+  /** A node's timeout for inspecting its paths. A disk needs milliseconds, and a dead network mount never answers. */
   host_path_look_ms: 2000,
-  /** A manager waits this long for a node's answer. Plans and new tasks wait with it. */
+  /** A manager waits this long for a node's answer. Plans and new tasks are delayed by as much. */
   host_path_answer_ms: 3000,
-  /** A node searches folders for sockets for this long, before a copy of a stack gets them. It reads all their names. */
+  /**
+   * A node searches folders for sockets for this long, before a copy of a stack gets them. The search lists every file.
+   */
   host_socket_search_ms: 20_000,
-  /** Nodes that a manager asks at a time. Each needs a connection of its own. */
+  /** Nodes that a manager queries concurrently. Each needs a connection of its own. */
   host_path_nodes_at_once_max: 100,
-  /** No event reports that a user has made a folder. Nodes are asked this often after a task has begun to wait for one. */
+  /**
+   * No event reports that a user has created a folder. So nodes are polled, at first this often, while a task waits for
+   * a folder.
+   */
   host_path_poll_first_ms: 2000,
-  /** The pauses grow to this. A deploy makes them short again. */
+  /** The poll interval grows to this. A deploy resets it. */
   host_path_poll_max_ms: 15_000,
   /** A deploy fails when a task has waited this long for a path. That is time for a poll and its answer. */
   host_path_patience_ms: 6000,
-  /** Folders that tasks have written to are looked at this often. The record of a deleted one is then dropped. */
+  /** Folders that tasks have written to are checked this often. The record of a deleted folder is then dropped. */
   host_path_recheck_ms: 300_000,
-  /** Folders that no task mounts any more, in the record of one node. Others are found again by their content. */
+  /**
+   * Folders that no task mounts any more, in the record of one node. Folders beyond this limit are found again by their
+   * content.
+   */
   host_paths_unused_max: 1000,
-  /** A node keeps this many records of which service has written to which directory. It drops the oldest unused ones. */
+  /**
+   * A node keeps this many records of which service has written to which directory. It drops the oldest unused records.
+   */
   write_records_max: 500,
-  /** Their size as JSON. They are a part of the node's description, which is stored whenever it changes. */
+  /**
+   * The size of the write records as JSON. They are part of the node's description, which is stored whenever it
+   * changes.
+   */
   write_records_bytes_max: 96 * 1024,
-  /** A data epoch is a time in milliseconds. Managers refuse a higher one from a node, and issue none. */
+  /**
+   * A data epoch, which orders a service's directories, is a time in milliseconds. Managers neither accept nor issue a
+   * higher epoch.
+   */
   data_epoch_max: 2 ** 52,
-  /** No event reports that a user has removed a volume, so a node checks the unused ones of its records this often. */
+  /** No event reports that a user has removed a volume, so a node checks its unused write records this often. */
   write_records_prune_ms: 60_000,
   /** The conversion of a folder to a volume leaves this much of the disk to the tasks and the raft log. */
   conversion_free_bytes_min: 256 * 2 ** 20,

@@ -1,14 +1,17 @@
 /** Limits of the engine, the tasks and the disk of a node. */
 export const host = {
-  /** Hosts that one command looks at or prepares at the same time. They share its line, and each needs a few processes. */
+  /**
+   * Hosts that one command inspects or prepares concurrently. They share its network connection, and each needs a few
+   * processes.
+   */
   hosts_at_once_max: 16,
   /** Milliseconds to wait while another program uses a host's package manager. A first boot may install many updates. */
   package_manager_wait_ms: 900_000,
-  /** Milliseconds to wait for the answer to a question that a command can do without. Some scripts have a terminal. */
+  /** Milliseconds to wait for the answer to an optional prompt. Some scripts run with a terminal, and never answer. */
   optional_question_ms: 60_000,
   /**
    * Containers that an agent lets its engine create or start at the same time. A start costs the engine about 0.1 s of
-   * CPU. With more at once, all finish no sooner, and the first ones later.
+   * CPU. With more at once, the last ones finish no sooner, and the first ones finish later.
    */
   task_starts_concurrent_max: 8,
   /** A host with fewer cores has one such operation for each, but at least these: a start also waits for the disk. */
@@ -18,13 +21,13 @@ export const host = {
   /** Volumes with a driver or options that the status of one task names. */
   task_driver_volumes_max: 100,
   /**
-   * Milliseconds after which such an operation is no longer counted. An engine needs a second for this many together,
-   * and a slow disk somewhat more.
+   * Milliseconds after which a slow create or start no longer counts toward `task_starts_concurrent_max`. An engine
+   * needs a second for a full batch, and somewhat more with a slow disk.
    */
   task_start_usual_ms: 30_000,
   /**
-   * Secrets and configs of one node's tasks, with a copy for each task that uses them. They are in memory, which tasks
-   * need too. A hundred tasks can have about twice the largest config each.
+   * Secrets and configs of one node's tasks, with a copy for each task that uses them. They are held in memory, which
+   * tasks also need. A hundred tasks can have about twice the largest config each.
    */
   task_files_bytes_max: 256 * 1024 * 1024,
   /**
@@ -33,46 +36,60 @@ export const host = {
    */
   engine_look_ms: 60_000,
   engine_act_ms: 600_000,
-  /** Milliseconds that disks may take to store what the memory holds: up to a fifth of it, and some disks are slow. */
+  /**
+   * Milliseconds that a flush of the page cache may take. Up to a fifth of the memory may be dirty, and some disks are
+   * slow.
+   */
   disk_flush_ms: 3_600_000,
   /**
-   * The daemon's own log in its state directory. The previous part has the same size. Both cover days of a busy
-   * manager, on the disk that the raft log needs.
+   * The daemon's own log in its state directory. The rotated file has the same size. Together they cover days of a busy
+   * manager, and they share the disk with the raft log.
    */
   log_file_bytes_max: 32 * 1024 * 1024,
   /**
-   * The files of a container's log, unless its service or the engine sets a size. Docker's `local` driver has the same.
-   * They hold 40 seconds of a flood of 2 MB/s, so the node's store of logs misses nothing over a restart of swarmd.
+   * The files of a container's log, unless its service or the engine sets a size. Docker's `local` driver has the same
+   * defaults. They hold 40 seconds of a flood of 2 MB/s, so the node's store of logs misses nothing over a restart of
+   * swarmd.
    */
   container_log_file_mb: 20,
   container_log_files: 5,
   /**
-   * The soft and hard limit of open files, unless a service or the engine sets one. Engines pass on that of containerd:
-   * 1,024, this number, or a billion. With less, a service that has this number might break. With a billion, programs
-   * that close or allocate for every possible descriptor hang, or run out of memory.
+   * The soft and hard limit of open files, unless a service or the engine sets one. Engines otherwise pass on
+   * containerd's limit: 1,024, this number, or a billion. With less, a service that currently gets this number might
+   * break. With a billion, programs that close or allocate for every possible descriptor hang, or run out of memory.
    */
   container_open_files: 1_048_576,
-  /** `node clear-logs` leaves the newest file of a running task's log up to this size: a bit more than one of ours. */
+  /**
+   * `node clear-logs` spares the newest file of a running task's log up to this size, which is a bit more than
+   * `container_log_file_mb`.
+   */
   log_part_kept_bytes: 25e6,
-  /** Lines of the daemon's own log that wait while the disk is full. Later lines are dropped. */
+  /** Lines of the daemon's own log that are buffered while the disk is full. Later lines are dropped. */
   log_pending_bytes_max: 1024 * 1024,
   /**
-   * Free bytes on the disk with the state directory: the level for a warning, and the level that a manager needs to
-   * start again after the disk was full. Its log alone takes up to twice `raft_snapshot_bytes` before it is compacted.
+   * Free bytes on the disk with the state directory: the threshold for a warning, and the minimum that a manager needs
+   * to start again after the disk was full. Its log alone takes up to twice `raft_snapshot_bytes` before it is
+   * compacted.
    */
   disk_free_advised_bytes: 2e9,
   disk_free_least_bytes: 100e6,
-  /** A download of Node.js, and its program: twice the size of release 24. It keeps a wrong file from filling the memory. */
+  /**
+   * The size of a Node.js download, and of its executable: twice that of release 24. The limit keeps a wrong file from
+   * filling the memory.
+   */
   nodejs_bytes_max: 256 * 1024 * 1024,
-  /** Lines of the daemon's log in `swarm report`. By default, a report fits into the text of an issue. */
+  /** Lines of the daemon's log in `swarm report`. By default, a report fits into the body of a bug report. */
   report_log_lines: 100,
   /** With stack traces, a line has up to a kilobyte, and a helper such as journalctl may print a megabyte. */
   report_log_lines_max: 1_000,
   report_log_bytes_max: 1024 * 1024,
   /** Milliseconds that `swarm report` waits for a daemon's first answer, which needs neither disk nor quorum. */
   report_answer_ms: 15_000,
-  /** Things that a sample names as filling a disk. A message has room for three. */
+  /** The largest consumers of disk space that a node's sample lists. A message shows three. */
   disk_fillers_max: 8,
-  /** The size from which a log without a limit is reported, or a tenth of a small disk. Quiet ones do no harm. */
+  /**
+   * A container log without a size limit is reported from this size on, or from a tenth of a small disk. Smaller logs
+   * do no harm.
+   */
   unlimited_log_bytes: 1e9,
 } as const;

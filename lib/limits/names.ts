@@ -2,14 +2,14 @@
 export const names = {
   /**
    * DNS queries of containers that a node has forwarded to other name servers, in total and per container. Each holds a
-   * socket for a few seconds at most, and a process has some thousands of them. A container that queries without end
-   * leaves room for the others.
+   * socket for a few seconds at most, and a process has some thousands of them. A container that floods the server
+   * still leaves room for the others.
    */
   name_forwards_max: 1_000,
   name_forwards_per_asker_max: 100,
-  /** TCP connections to the name server at all gateways. Only long answers need one, and only briefly. */
+  /** TCP connections to the name server at all gateways. Only long answers need TCP, and only briefly. */
   name_connections_max: 1_000,
-  /** One DNS query. A name has at most 255 bytes, and the optional rest is no longer. */
+  /** The size of one DNS query. A name has at most 255 bytes, and the optional records are no longer than that. */
   name_query_bytes_max: 4 * 1024,
   /**
    * Bytes of a DNS answer over UDP. This size passes any link without fragments, as agreed for the DNS flag day of

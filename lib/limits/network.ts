@@ -5,57 +5,78 @@ export const network = {
    * hundred nodes fit into one answer.
    */
   network_differences_bytes_max: 128 * 1024,
-  /** Paths that a node probes every 5 s. With more peers, each waits longer for its turn, and the traffic stays the same. */
+  /**
+   * Paths to other nodes that a node probes every 5 s. With more peers, each waits longer for its turn, and the traffic
+   * stays the same.
+   */
   network_paths_per_turn: 16,
   /**
    * Paths that a node probes at once because they are suspect, or for a command. All nodes may do so together, and Linux
    * answers at most 50 datagrams in a burst (net.ipv4.icmp_msgs_burst).
    */
   network_paths_probed_max: 32,
-  /** Broken paths in a node's description, which is stored. More would show no other cause. */
+  /** Broken paths in a node's description, which is stored. More paths would not reveal another cause. */
   network_paths_reported_max: 16,
-  /** Changes of these that all nodes together report in the long run. Each is a write to raft. */
+  /**
+   * The sustained rate at which all nodes together may report changes of broken paths. Each report is a write to raft.
+   */
   network_path_reports_per_second: 10,
   /** Milliseconds without a first handshake after which two nodes use plain VXLAN. WireGuard tries every 5 s. */
   tunnel_handshake_ms: 20_000,
-  /** Milliseconds for which a node still accepts plain VXLAN after that handshake. Its peer looks for one every 6 s. */
+  /**
+   * Milliseconds for which a node still accepts plain VXLAN after the first WireGuard handshake. Its peer checks for a
+   * handshake every 6 s.
+   */
   tunnel_switch_ms: 10_000,
-  /** Further addresses of a node that its peers try. Each takes 6 s, and every node gets all of them. */
+  /** Additional addresses of a node that its peers try. Each attempt takes 6 s, and every node gets all of them. */
   tunnel_addresses_max: 4,
   /** With more peers, only nodes behind NAT send keepalives. Each peer costs a handshake every two minutes. */
   tunnel_keepalive_peers_max: 100,
-  /** Pairs that a node remembers before it forgets those with nodes that were removed. Twice the largest swarm. */
+  /**
+   * Tunnel states, one for each peer, that a node remembers before it forgets those of removed nodes. Twice the size of
+   * the largest swarm.
+   */
   tunnel_pairs_max: 10_000,
-  /** Peers on plain VXLAN that a node names. All descriptions are stored, so they must not grow with the swarm. */
+  /**
+   * Peers on plain VXLAN that a node lists in its description. All descriptions are stored, so they must not grow with
+   * the swarm.
+   */
   plain_peers_reported_max: 8,
-  /** The same for tunnels that have left the data path. */
+  /** Tunnels that use another address than the data path address, as listed in a node's description. */
   tunnel_detours_reported_max: 8,
   /** Milliseconds that a system program may take. A large batch takes some hundreds. */
   network_command_ms: 30_000,
-  /** Output of such a program. A table of 10,000 services with 10 backends each has about 20 MB. */
+  /** The output of a system program. A table of 10,000 services with 10 backends each has about 20 MB. */
   network_command_output_bytes_max: 256 * 1024 * 1024,
   /**
-   * Milliseconds between two checks of the networks' state, while the kernel reports changes. Each repairs what
-   * somebody has broken.
+   * Milliseconds between two checks of the networks' state, while the kernel reports changes. Each check repairs any
+   * drift.
    */
   network_check_period_ms: 10_000,
-  /** The same while it reports none, or if checks are slow, as with thousands of services. Damage must not last longer. */
+  /**
+   * The same interval while the kernel reports no changes, or if checks are slow, as with thousands of services. Drift
+   * must not last longer.
+   */
   network_check_period_max_ms: 60_000,
   /**
-   * Milliseconds for which the node closes connections to a container that has ended, as soon as they send something.
-   * The address is reused much later, except for containers that are started by hand.
+   * Milliseconds for which the node closes connections to a container that has exited, as soon as they send something.
+   * The address is reused much later, except for standalone containers.
    */
   network_gone_ms: 600_000,
-  /** Addresses remembered for that purpose: as many as a whole /16 network has. */
+  /**
+   * Addresses of exited containers that the node remembers for `network_gone_ms`: as many as a whole /16 network has.
+   */
   network_gone_max: 65_536,
   /**
-   * Connections removed from the connection table in one pass, at a few milliseconds each. The others expire by
+   * Connections removed from the conntrack table in one pass, at a few milliseconds each. The others expire by
    * themselves.
    */
   network_forgotten_max: 1_000,
   /** Connections of lost tasks that are reset at a time, which bounds the table and the burst. The others follow. */
   network_resets_max: 2_000,
-  /** Milliseconds for which lookups wait for a stopped swarmd, before they fail at once. Longer than a slow restart. */
+  /**
+   * Milliseconds for which DNS lookups wait for a stopped swarmd, before they fail at once. Longer than a slow restart.
+   */
   name_server_wait_ms: 30_000,
   /**
    * Milliseconds that a container may wait for an address that a stopping container still uses. Longer than any stop

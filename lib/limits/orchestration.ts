@@ -3,13 +3,13 @@ export const orchestration = {
   /** Tasks that the scheduler places before it stores them, and reads the changes of the cluster. */
   placements_per_pass_max: 5_000,
   /**
-   * Additional replicas that one plan places on trial. Each needs memory. Further ones count as having no place if
-   * others of their service have none.
+   * Additional replicas that one deploy plan places in a dry run. Each needs memory. Further replicas count as
+   * unplaceable if others of their service are.
    */
   preview_replicas_max: 20_000,
   /**
-   * How often a schedule or the load may change a service while a user edits it. Each such change writes all these
-   * versions to the log.
+   * How many times a schedule or the autoscaler may change a service while a user edits it. Each such change writes all
+   * these version numbers to the raft log.
    */
   changes_while_editing_max: 100,
   /**
@@ -17,11 +17,19 @@ export const orchestration = {
    * policies have the same limit.
    */
   restart_backoff_ms_max: 60_000,
-  /** Milliseconds that a task must run on another node before its move counts. A bad start shows within that time. */
+  /**
+   * Milliseconds that a task must run on another node before its move counts as successful. A failed start shows within
+   * that time.
+   */
   move_trial_ms: 5_000,
-  /** Milliseconds that a member of a clustered store must run before another may stop, after it has passed its check. */
+  /**
+   * Milliseconds that a member of a clustered store (such as etcd) must run after passing its check, before another
+   * member may stop.
+   */
   member_checked_ms: 5_000,
-  /** The same without a check. In that time, the member must also open its data and reach its peers. */
+  /**
+   * The same delay for a member without a check. In that time, the member must also open its data and reach its peers.
+   */
   member_unchecked_ms: 10_000,
   /** Milliseconds that the move of a volume waits for an unavailable member of a clustered store. */
   member_wait_ms: 10 * 60_000,
@@ -29,19 +37,25 @@ export const orchestration = {
   oom_report_ms: 60_000,
   /**
    * Milliseconds that tasks of jobs, and tasks with local volumes, wait for a node that is down. Most virtual machines
-   * boot in less. On another node, a job would run twice, and a volume would be empty.
+   * boot faster. On another node, a job would run twice, and a volume would be empty.
    */
   node_patience_ms: 60_000,
-  /** Milliseconds that a planned reboot may take. For that long, the loss of its node is neither told nor made up for. */
+  /**
+   * Milliseconds that a planned reboot may take. For that long, the loss of its node is not reported, and its tasks are
+   * not replaced.
+   */
   reboot_ms_max: 6 * 3_600_000,
   /**
    * Milliseconds without changes after a node has joined, before services are rebalanced. A node that joins and leaves
-   * must not move anything.
+   * again must not cause any moves.
    */
   rebalance_settling_ms: 30_000,
-  /** Milliseconds after which the leader ends a `swarm run` whose command is silent. A short outage must not end a script. */
+  /**
+   * Milliseconds after which the leader stops a `swarm run` task whose client has not renewed its lease. A short outage
+   * must not abort a script.
+   */
   run_lease_ms: 60_000,
-  /** Milliseconds between two signs of life of that command. Each is an entry in the log. */
+  /** Milliseconds between two renewals of that lease. Each is an entry in the raft log. */
   run_renewal_ms: 10_000,
   /** Tasks of `swarm run` for one service at a time. They reserve nothing, so a script in a loop could fill the nodes. */
   runs_per_service_max: 50,

@@ -1,17 +1,20 @@
-/** The files of a project that a deploy sends along. */
+/**
+ * Limits of project files: the local files and folders that a stack mounts, and that a deploy uploads. A fileset is one
+ * such mounted file or folder. Putting it into a volume on a node is called seeding.
+ */
 export const projectFiles = {
   /**
-   * Content of one mounted file or folder. Each edit sends all of it again, managers keep it for each revision, and each
-   * task gets a copy. More belongs in an image or a volume.
+   * The size of one fileset. Each edit sends all of it again, managers keep it for each revision, and each task gets a
+   * copy. More belongs in an image or a volume.
    */
   fileset_bytes_max: 100 * 1024 * 1024,
-  /** Its files, folders and links. A manager checks their list in one turn of its event loop. */
+  /** Files, folders and links in one fileset. A manager validates their list in one turn of its event loop. */
   fileset_entries_max: 20_000,
-  /** That list. It travels in one message. */
+  /** The size of that list (the manifest), which is sent in one message. */
   fileset_manifest_bytes_max: 8 * 1024 * 1024,
-  /** A fileset travels in pieces of this size, so that heartbeats pass between them. */
+  /** A fileset is sent in chunks of this size, so that heartbeats pass between them. */
   fileset_chunk_bytes: 1024 * 1024,
-  /** Filesets from which a manager assembles another: the upload, and the deployed one. */
+  /** Filesets from which a manager assembles a new fileset: the uploaded one and the deployed one. */
   fileset_parts_max: 2,
   /** Mounted files and folders of one service. */
   project_mounts_max: 100,
@@ -21,13 +24,16 @@ export const projectFiles = {
   fileset_keep_ms: 3600_000,
   /** A manager that lacks a fileset asks the others this often. */
   fileset_retry_ms: 60_000,
-  /** A manager takes no fileset if less than this would remain free, since its raft log needs the same disk. */
+  /** A manager accepts no fileset if less than this would remain free, since its raft log needs the same disk. */
   fileset_free_bytes: 256 * 1024 * 1024,
   /** A deploy waits this long for a majority of the managers to have a fileset. */
   fileset_replicate_ms: 5 * 60_000,
-  /** The seed record in a backup. Conflicts keep entries of earlier versions, and it names some paths twice. */
+  /**
+   * The size of the seed record (the list of seeded files) in a backup. Conflicts keep entries of earlier versions, and
+   * some paths appear twice.
+   */
   seed_bytes_max: 64 * 1024 * 1024,
-  /** A node looks this often whether a task has written to the project's files, until one has. */
+  /** A node checks this often whether a task has written to the project's files, until it finds a write. */
   seed_watch_ms: 5000,
   /** A node that cannot update the files of running tasks tries again after this time. */
   seed_retry_ms: 10_000,

@@ -1,30 +1,37 @@
 /** Limits of connections and messages between nodes. */
 export const rpc = {
-  /** One gRPC message. Docker allows 4 MiB of raft payload. A full set of assignments for a large node must fit too. */
+  /**
+   * The size of one gRPC message. Docker allows 4 MiB of raft payload. A full set of assignments for a large node must
+   * fit too.
+   */
   message_bytes_max: 16 * 1024 * 1024,
   /**
-   * The text of an error over the network, where each byte may take three. Above 64 KiB on the wire, the caller gets no
-   * error text at all.
+   * The text of an error over the network, where escaping may triple each byte. Above 64 KiB on the wire, the caller
+   * gets no error text at all.
    */
   error_bytes_max: 16 * 1024,
   /**
    * Buffer between two connections in one program. With the 16 KiB of Node.js, a file that is copied through several
-   * programs stops at each of them after every piece.
+   * programs stalls at each of them after every chunk.
    */
   stream_buffer_bytes: 256 * 1024,
-  /** The delay that bulk data may add to a manager's other packets. That of LEDBAT, and a quarter of an election timeout. */
+  /**
+   * The delay that bulk data may add to a manager's other packets. This is LEDBAT's target delay, and a quarter of an
+   * election timeout.
+   */
   bulk_delay_ms: 100,
   /**
-   * Bytes of one copy between two pings. Four copies with the smallest window take 200 ms of a link of 10 Mbit/s. The
-   * largest fills 1 Gbit/s at a round trip of 60 ms.
+   * The window of one bulk copy: the bytes that it sends between two pings. Four copies with the smallest window occupy
+   * a link of 10 Mbit/s for 200 ms. The largest window fills 1 Gbit/s at a round trip of 60 ms.
    */
   bulk_window_bytes_min: 32 * 1024,
   bulk_window_bytes_max: 8 * 1024 * 1024,
-  /** How long the other copies wait while a new one measures its round trip. Its node may hang. */
+  /** How long other bulk copies pause while a new copy measures its round trip. The new copy's node may hang. */
   bulk_pause_ms_max: 1_000,
   /**
-   * The wait for one address of a name. Node.js then gives it up for the next, which may be one of IPv6 that does not
-   * work. Its own 250 ms are too short for another continent, and for a first packet that is lost.
+   * The connect timeout for one address of a host name. Node.js then tries the next address, which may be an IPv6
+   * address that does not work. Its default of 250 ms is too short for another continent, or if the first packet is
+   * lost.
    */
   address_attempt_ms: 2_000,
   /**
@@ -33,9 +40,9 @@ export const rpc = {
    */
   connections_max: 30_000,
   /**
-   * Connections that have not shown a certificate yet, and those without a valid one. Joining needs such a connection
-   * for a second. Each of the latter may have a few calls with a small message: a certificate request with a token, or
-   * a request for the root.
+   * Connections that have not presented a certificate yet, and "strangers": connections without a valid certificate. A
+   * joining node needs such a connection for a second. A stranger may make a few calls with a small message: a
+   * certificate request with a token, or a request for the root certificate.
    */
   handshakes_max: 2_000,
   strangers_max: 200,
@@ -45,8 +52,8 @@ export const rpc = {
   handshakes_per_turn_max: 2,
   /** Turns for which handshakes wait while new connections keep coming. Without a limit, a flood would stop them all. */
   handshake_wait_turns_max: 16,
-  /** What a client may send before its handshake begins: one record of TLS. Ours send less than 2 KiB. */
+  /** What a client may send before its handshake begins: one TLS record. Our clients send less than 2 KiB. */
   client_hello_bytes_max: 17 * 1024,
-  /** Lines per minute about such connections in the daemon's log. */
+  /** Lines per minute in the daemon's log about connections without a valid certificate. */
   stranger_log_lines_max: 20,
 } as const;

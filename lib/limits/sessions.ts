@@ -8,25 +8,32 @@ export const sessions = {
    */
   nodes_max: 10_000,
   /**
-   * Removed nodes that a manager remembers, so that it does not take one for a new node. Enough for some weeks of the
-   * busiest cluster.
+   * Removed nodes that a manager remembers, so that it does not mistake them for new nodes. Enough for some weeks of
+   * the busiest cluster.
    */
   departed_nodes_max: 10_000,
   /** Sessions of one manager. It may have to serve all nodes. */
   sessions_max: 10_000,
   /**
-   * Changes and messages that wait for an agent that does not read. Above that, a full set costs less than the backlog.
+   * Changes and messages that wait for an agent that does not read. Above that, a full set of assignments costs less
+   * than the backlog.
    */
   session_queue_max: 10_000,
-  /** Messages between a manager and the leader in one batch, unless one is larger. They are read without a pause. */
+  /**
+   * The size of one batch of messages between a manager and the leader, unless a single message is larger. A batch is
+   * processed without yielding.
+   */
   relay_batch_bytes_max: 64 * 1024,
-  /** Such messages that wait for the other side to read. Above that, the stream ends, and a new one begins. */
+  /**
+   * Messages between a manager and the leader that are queued for the other side. Above that, the stream is closed and
+   * reopened.
+   */
   relay_queue_bytes_max: 128 * 1024 * 1024,
-  /** The facts and notes in a node's answer to a check of its networks. It must fit into a message to the leader. */
+  /** The size of a node's answer to a check of its networks. It must fit into a message to the leader. */
   network_report_bytes_max: 15 * 1024 * 1024,
   /**
    * Milliseconds that a task's stop order waits for all nodes to confirm that they send no more connections to the
-   * task. Usually, this takes some hundredths of a second. A node that has failed is down before that. A busy node
+   * task. Usually, this takes some hundredths of a second. A failed node is marked down before the timeout. A busy node
    * needs the time: it still sends connections to the task, and their requests would fail.
    */
   endpoint_withdrawal_ms: 15_000,
@@ -36,24 +43,26 @@ export const sessions = {
    */
   endpoint_withdrawal_ms_max: 30_000,
   /**
-   * Milliseconds between the last such confirmation and the stop order, at least. A connection that a node had just
-   * started to forward is then accepted by the task. If the confirmations took longer, so does this wait.
+   * The minimum milliseconds between the last confirmation of a task's withdrawal and its stop order. In that time, the
+   * task accepts connections that a node had just started to forward. If the confirmations took longer, so does this
+   * wait.
    */
   endpoint_settle_ms: 200,
   /**
    * Milliseconds that a node delays a task's stop signal while a busy program reads its queued connections: in total,
-   * and without progress. A shorter grace period of the task replaces the second. The total is less than the margin of
-   * each wait for a task's end, such as `stop_wait_ms`.
+   * and without progress. A shorter grace period of the task replaces the second value. The total is less than the
+   * margin of each wait for a task's exit, such as `stop_wait_ms`.
    */
   backlog_wait_ms_max: 25_000,
   backlog_stall_ms: 5_000,
   /**
-   * Milliseconds that a stopping host or engine waits until its tasks are withdrawn. A leader that works answers
+   * Milliseconds that a stopping host or engine waits until its tasks get no more traffic. A working leader answers
    * earlier, even if some node confirms nothing.
    */
   node_withdrawal_ms: 20_000,
   /**
-   * Milliseconds after which systemd stops the engine without swarmd's consent. Only a swarmd that hangs needs them.
+   * Milliseconds after which systemd stops the engine without swarmd's consent. Only a swarmd that hangs causes this
+   * wait.
    */
   engine_stop_delay_ms: 30_000,
   /**
@@ -63,38 +72,39 @@ export const sessions = {
   endpoint_linger_ms: 18_000,
   /**
    * Assignments in one message, unless a single object is larger. A node's tasks with their secrets and configs may
-   * exceed one message. Pieces of this size leave room for heartbeats between them.
+   * exceed one message. Messages of this size leave room for heartbeats between them.
    */
   assignments_bytes_max: 4 * 1024 * 1024,
   /**
-   * Values that packed network records share: one for each node, and one for each service in each of its networks. A
-   * manager and its agents keep them, also those of removed objects. At this number, they begin again.
+   * The size of the dictionary of values that packed network records share: one value for each node, and one for each
+   * service in each of its networks. A manager and its agents also keep the values of removed objects. At this size,
+   * they reset the dictionary.
    */
   packed_words_max: 32_768,
   /**
-   * A node's description of itself, and of containers that were started there by hand. Its labels and plugins have some
-   * hundred bytes, and a container slightly more. Both are stored with the node in one raft entry, which may also
-   * contain reports of other nodes.
+   * A node's description of itself, and of its standalone containers. Its labels and plugins have some hundred bytes,
+   * and a container slightly more. Both are stored with the node in one raft entry, which may also contain reports of
+   * other nodes.
    */
   node_description_bytes_max: 128 * 1024,
   node_attached_bytes_max: 512 * 1024,
-  /** Kinds of access that a node's administrator allows to tasks. This version knows four. */
+  /** Opt-ins (`swarmd --allow`) in a node's description. This version knows four. */
   node_allowed_max: 64,
   /** Problems that a host can report. `swarm check` tests about ten things. */
   node_shortcomings_max: 64,
-  /** Lasting faults that a node reports. More than a few have a common cause. */
+  /** Persistent faults that a node reports. If there are more than a few, they have a common cause. */
   node_faults_max: 12,
-  /** A node reports a fault that it finds again after this time. The reload of a firewall is shorter. */
+  /** A node reports a fault only if it still finds the fault after this time. The reload of a firewall is shorter. */
   node_fault_confirm_ms: 10_000,
   /** Subnets that a host reports as its own. Most have fewer than ten, and a VPN adds one for each site or peer. */
   node_subnets_max: 256,
-  /** Those of them that it knows only from connections. Each new one is a write to the store. */
+  /** Reported subnets that a host knows only from its connections. Each new one is a write to the store. */
   node_contacts_max: 32,
   /** The longest `--down-after` of a node. Its tasks count as running meanwhile, and updates wait for them to stop. */
   node_down_after_max_ms: 3_600_000,
   /**
-   * Text in a task's status. Longer text is cut, since engines put whole pages into their errors, and `service ps`
-   * shows thousands of tasks.
+   * Text in a task's status. Longer text is truncated, since engines put whole pages into their errors, and `service
+   * ps` shows thousands of tasks.
    */
   status_text_bytes_max: 4 * 1024,
   /**

@@ -1,8 +1,8 @@
 /** Limits of specifications and their templates. */
 export const specs = {
   /**
-   * Nesting of a template's actions and parentheses. Real ones need three or four. Without a limit, they could exhaust
-   * the stack.
+   * Nesting depth of a template's actions and parentheses. Real templates need three or four levels. Without a limit,
+   * the call stack could overflow.
    */
   template_depth_max: 64,
   /**
@@ -12,8 +12,8 @@ export const specs = {
   template_tokens_max: 50_000,
   template_action_tokens_max: 1_000,
   /**
-   * Values and loop entries that one expansion reads, and characters that it writes, intermediate ones included. Nested
-   * loops over labels could grow without end.
+   * Values and loop entries that one expansion reads, and characters that it writes, including intermediate results.
+   * Nested loops over labels could grow without end.
    */
   template_steps_max: 100_000,
   template_output_max: 4 * 1024 * 1024,
@@ -30,8 +30,8 @@ export const specs = {
   /** Labels of one object, keys and values. Together with the data of a config, they fit into one raft entry. */
   labels_bytes_max: 128 * 1024,
   /**
-   * A service's specification. It is stored together with the previous one, for a rollback. Both must fit into one raft
-   * entry with the data that the loops add.
+   * A service's specification. It is stored together with the previous specification, for a rollback. Both must fit
+   * into one raft entry with the data that the leader's loops add.
    */
   service_spec_bytes_max: 700_000,
   /**
@@ -42,13 +42,14 @@ export const specs = {
   /** Placement constraints of one service. The scheduler compares each of them with each node. */
   constraints_max: 256,
   /**
-   * Spread preferences of one service. Each divides the groups of the previous one, and a data centre has fewer levels.
+   * Spread preferences of one service. Each subdivides the groups of the previous preference, and a data centre has
+   * fewer levels.
    */
   preferences_max: 16,
   /**
    * Published ports of one service. Each is an entry in every node's maps, and the port range of a media server has
    * some thousands. They are stored in the specification and once more beside it, and so are their names and addresses,
-   * whose total size is limited too.
+   * whose total size is limited by `service_port_words_max`.
    */
   service_ports_max: 3_000,
   service_port_words_max: 16 * 1024,

@@ -1,16 +1,19 @@
 const MIB = 2 ** 20;
 
-/** Limits of the resource history. docs/internals/usage.md explains them. */
+/** Limits of the history of resource usage. docs/internals/usage.md explains them. */
 export const usage = {
-  /** Its folder stays below this. The two budgets leave a quarter of it to LevelDB, which frees space late. */
+  /**
+   * The limit for the database's folder. The two budgets below leave a quarter of it to LevelDB, which frees space
+   * late.
+   */
   usage_disk_bytes: 256 * MIB,
   usage_minutes_bytes: 112 * MIB,
   usage_minutes_days: 3,
   usage_half_hours_bytes: 80 * MIB,
   usage_half_hours_days: 60,
-  /** Nodes and services in one hour or day. A block of them fits into one message. */
+  /** Series (nodes and services) in the block for one hour or day. A block must fit into one message. */
   usage_series_max: 6_000,
-  /** Points of one line, and of all lines in one answer. */
+  /** Points of one chart line, and of all lines in one response. */
   usage_line_points_max: 5_000,
   usage_answer_points_max: 150_000,
 } as const;

@@ -1,51 +1,65 @@
-/** The records of volumes, and work on their data. */
+/** Limits and timeouts for the store's records of local volumes, and for operations on their data. */
 export const volumes = {
-  /**
-   * A new task waits this long for the nodes to say who has its volume. A node that is slower counts as one without.
-   */
+  /** A new task waits this long for the nodes to report who has its volume. A slower node counts as not having it. */
   volume_survey_ms: 5000,
-  /** The same after a recovery of the managers, if the task may start without its data. Others wait without a limit. */
+  /**
+   * The same wait after a recovery of the managers, if the task may start without its data. Other tasks wait
+   * indefinitely.
+   */
   volume_recovery_ms: 120_000,
-  /** A node reads a volume's folders for this long to find its size and its last change. The rest is left out. */
+  /**
+   * A node scans a volume's folders for this long to find its size and its last change. The remaining files are
+   * skipped.
+   */
   volume_scan_ms: 2000,
-  /** Records of volumes are compared with their nodes this often. An unused one is dropped with its volume. */
+  /**
+   * Records of volumes are compared with their nodes this often. An unused record is dropped when its volume is gone.
+   */
   volume_recheck_ms: 24 * 3600_000,
-  /** The same for the true copy of a service while no task runs on it. */
+  /** How often the true (authoritative) copy of a service's volume is checked while no task runs on it. */
   volume_watch_ms: 60_000,
-  /** A task whose copy a user has replaced has this long to stop, besides its grace period. Later writes split it. */
+  /**
+   * A task whose copy of a volume a user has replaced has this long to stop, besides its grace period. Later writes
+   * mark the old copy as split (diverged).
+   */
   volume_stop_ms: 30_000,
-  /** Of one operation. Each volume of a set stores those of all. */
+  /** Warnings of one operation. Each volume of a backup set stores the warnings of all its volumes. */
   volume_warnings_max: 5,
   /** `swarm volume rm` waits this long for a node to delete the files of a volume. */
   volume_removal_ms: 3600_000,
-  /** An anonymous volume that a task has written to is kept this long after its end: a loss is noticed within a week. */
+  /**
+   * An anonymous volume that a task has written to is kept this long after the task exits: a data loss is noticed
+   * within a week.
+   */
   anonymous_kept_ms: 7 * 24 * 3600_000,
-  /** Such volumes for one slot and path, so that a crash loop does not fill the disk. */
+  /** Retained anonymous volumes for one slot and path, so that a crash loop does not fill the disk. */
   anonymous_kept_per_slot_max: 3,
-  /** The same for a node, whose services may come and go. */
+  /** Retained anonymous volumes on one node, whose services may come and go. */
   anonymous_kept_per_node_max: 200,
-  /** A node reads its anonymous volumes for this long for a plan or a list. It is well within `findings_ms`. */
+  /** A node scans its anonymous volumes for this long for a plan or a list. It is well within `findings_ms`. */
   anonymous_listing_ms: 1000,
   /** Anonymous volumes with data in one sample of a node. The smaller ones are left out. */
   sample_anonymous_volumes_max: 50,
-  /** A plan waits this long for the nodes to say what their engines have. */
+  /** A plan waits this long for the nodes to report what their engines have. */
   findings_ms: 3000,
-  /** The same if it gives no service new data or ports, as an unchanged deploy does. */
+  /** The same wait if the plan gives no service new data or ports, as in an unchanged deploy. */
   findings_quick_ms: 750,
-  /** Nodes that are asked that, each through a tunnel of its own. */
+  /** Nodes that a plan queries, each through its own tunnel. */
   findings_nodes_max: 100,
   /** Names of removed services that a volume remembers. */
   volume_former_services_max: 20,
-  /** Ended operations in a volume's record. The command that has requested one reads its result there. */
+  /** Finished operations in a volume's record. The command that requested an operation reads the result there. */
   volume_history_max: 10,
-  /** Leaders that may begin one operation. More would mean that the operation itself ends them. */
+  /**
+   * Leaders that may attempt one operation. More attempts would suggest that the operation itself crashes the leader.
+   */
   volume_attempts_max: 3,
-  /** Operations at a time in the cluster. Each may use a core and all the bandwidth of two nodes. */
+  /** Concurrent operations in the cluster. Each may use a core and all the bandwidth of two nodes. */
   volume_operations_max: 4,
   /** Progress goes through the raft log, so it is written at most this often. */
   volume_progress_ms: 1000,
-  /** A node that works for a manager sends a line this often. */
+  /** A node sends a heartbeat line this often while it works on a manager's call. */
   node_call_beat_ms: 5000,
-  /** After this silence, the manager gives up. */
+  /** The manager aborts a call after this time without a line. */
   node_call_silence_ms: 30_000,
 } as const;

@@ -94,16 +94,16 @@ interface Options extends LeaderOptions, HealthOptions {
   group: GroupMember;
   timeline: ClusterApi['timeline'];
   getUsage: ClusterApi['getUsage'];
-  /** Default: those of this version. */
+  /** Default: the features of this version. */
   features?: Features;
-  /** Resolves when this manager's store has everything that is committed. */
+  /** The read barrier: resolves when this manager's store has applied everything that is committed. */
   barrier: () => Promise<void>;
 }
 
 /**
- * The control API of one manager. Every manager serves it. Each call sees everything that was committed before it
- * began, and writes go to the leader. proto/rpc/policy.ts has already decided which nodes may call, and
- * manager/access/roles/ decides what the roles of users allow.
+ * Creates the control API, which every manager serves. Each call sees everything that was committed before it began,
+ * and writes go to the leader. proto/rpc/policy.ts has already decided which nodes may call, and manager/access/roles/
+ * decides what each user role allows.
  */
 export function clusterApi(options: Options): ClusterApi {
   const methods = methodsFrom((row) => (request, call, sink) => {
@@ -123,8 +123,8 @@ export function clusterApi(options: Options): ClusterApi {
 }
 
 /**
- * Each call gets a method of its own, on a store that names its author in every write. So whatever must outlast a call
- * comes in through the options.
+ * Creates the implementation of one call, on a store that records the call's author in every write. Since this happens
+ * for each call, any state that must outlive a call has to come in through the options.
  */
 function methodOn(options: Options, { name, method }: CallRow): AnyMethod {
   const special: Partial<ClusterMethods> = specialMethods(options);
@@ -137,14 +137,14 @@ function methodOn(options: Options, { name, method }: CallRow): AnyMethod {
   };
 }
 
-/** Waits until the store has all that is committed, unless its own copy will do. Throws if the caller is refused. */
+/** Waits for the read barrier, unless `wait` skips it. Then throws if the caller is not authorized. */
 async function upToDate(options: Options, { caller }: Call, audience: Audience, wait = options.barrier): Promise<void> {
   await wait();
   const refusal = whyRefused(options.store.view, caller, audience);
   if (refusal) throw refusal;
 }
 
-/** A handler may answer at once. It returns nothing if its answer has no fields. */
+/** A handler may be synchronous. It returns nothing if its response has no fields. */
 type Handlers = {
   [Method in Exclude<ClusterMethod, keyof SpecialMethods>]: (
     request: RequestTo<Method>,
@@ -152,7 +152,10 @@ type Handlers = {
   ) => keyof AnswerOf<Method> extends never ? Promise<void> : Promise<AnswerOf<Method>> | AnswerOf<Method>;
 };
 
-/** What each call does, after the checks of `methodOn`. The compiler demands a row for each method of `Control`. */
+/**
+ * Returns the handler of each call, which runs after the checks in `createMethod`. The compiler requires an entry for
+ * each method of `Control`.
+ */
 function handlers(options: Options): Handlers {
   const { store, clock } = options;
   const services = new ServiceApi(options);
@@ -228,7 +231,7 @@ function handlers(options: Options): Handlers {
       return explained(await inSlices(explainTask(store.view, tasks.toExplain(ref, now), now), clock, signal));
     },
     preview: async (request, { signal, caller }) => {
-      // Only an administrator may learn what the hosts have.
+      // Only an administrator may learn which paths exist on the hosts.
       const specs = limitedHolder(caller) ? [] : request.specs.map(makeServiceSpec);
       const view = await withFreshPaths(options, store.view, specs, signal);
       return inSlices(previewOf(view, request, clock.now()), clock, signal);
@@ -333,7 +336,10 @@ type SpecialMethods = Pick<
   'getHealth' | 'listGrants' | 'watch' | 'timeline' | 'getUsage' | 'serviceLogs' | 'searchLogs'
 >;
 
-/** The streams, and the calls that may answer without a majority. Each checks its caller itself. */
+/**
+ * Returns the streaming calls, and the calls that can answer without a quorum. Each of them authorizes its caller
+ * itself.
+ */
 function specialMethods(options: Options): SpecialMethods {
   const { store, clock, barrier } = options;
   const barrierFor = ({ own_copy }: { own_copy?: boolean }) => (own_copy ? () => Promise.resolve() : barrier);
@@ -361,7 +367,7 @@ function specialMethods(options: Options): SpecialMethods {
         const leader = options.leaderAddr();
         if (leader === undefined || !hasOlderAgents(store.view))
           return serveLogs(options, request, sink, signal, call.caller);
-        // The managers do not agree on the leader yet. Forwarding the call again might send it back.
+        // The managers do not agree on the leader yet. Forwarding the call again might cause a loop.
         if (call.isForwarded) throw notLeader(leader);
         return forwardLogs({ addr: leader, dialer: options.dialer }, request, sink, signal);
       });
@@ -386,7 +392,10 @@ function containersOn(options: Options): TaskContainers {
   };
 }
 
-/** Hides the parts of the stored task that no answer may contain. The scheduler needs the whole task. */
+/**
+ * Removes the parts of the stored task that no response may contain. This happens last, since the scheduler needs the
+ * whole task.
+ */
 function explained(answer: ExplainTaskResponse): ExplainTaskResponse {
   return { ...answer, task: answer.task && shownTask(answer.task as Task) };
 }

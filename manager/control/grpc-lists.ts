@@ -1,4 +1,7 @@
-/** Binds the lists of the control API to gRPC: as streams of slices, and as single messages for older clients. */
+/**
+ * Binds the list calls of the control API to gRPC: as streams of chunks (slices), and as single messages for older
+ * clients.
+ */
 import type { handleServerStreamingCall, handleUnaryCall } from '@grpc/grpc-js';
 import type { Writable } from 'node:stream';
 import type { Call } from '../../model/cluster-api.js';
@@ -15,7 +18,10 @@ type List<Method extends ListMethod> = (
   call: Call,
 ) => Promise<Record<FieldOf<Method>, Listing<object>>>;
 
-/** In protobuf, the bytes of several lists in a row are those of one list. So each item is encoded on its own. */
+/**
+ * In protobuf, concatenating encoded lists gives the encoding of the combined list. So each item can be encoded
+ * separately.
+ */
 function encoderOf(method: ListMethod): (item: object) => Buffer {
   const answer = codec(must(methodsOf('Control')[method], method).responseType);
   return (item) => answer.encode({ [LISTS[method].field]: [item] });
@@ -55,8 +61,8 @@ export function slicedList<Method extends ListMethod>(
 }
 
 /**
- * Resolves when the message is sent. A wait for "drain" would let 16 messages queue up, whatever their size. Throws
- * CANCELLED if the caller has gone, or if this manager has ended the stream because it stops.
+ * Resolves when the message is sent. Waiting for "drain" instead would let 16 messages queue up, whatever their size.
+ * Throws CANCELLED if the caller has disconnected, or if this manager has ended the stream because it is stopping.
  */
 function send(stream: Writable, message: Buffer): Promise<void> {
   return new Promise((resolve, reject) => {

@@ -9,7 +9,10 @@ import { isListMethod, LISTS } from '../../proto/rpc/lists.js';
 import { isForwarded } from '../monitoring/logs/requests.js';
 import { slicedList, wholeList } from './grpc-lists.js';
 
-/** The same methods, except that one becomes `never` if its answer has a field that its message lacks. */
+/**
+ * The methods of the API, except that a method becomes `never` if its result has a field that its protobuf response
+ * lacks. This turns such a field into a compile error.
+ */
 type Sendable = {
   [Method in ClusterMethod]: keyof AnswerOf<Method> extends keyof ControlCalls[Capitalize<Method>]['answer']
     ? ClusterMethods[Method]

@@ -1,4 +1,4 @@
-/** Answers whether all is well. Unlike other calls, this one also works without a majority. */
+/** Serves the cluster's health report. Unlike other calls, this one also works without a quorum. */
 import type { Clock } from '../../lib/clock.js';
 import { hasCode, messageOf, SwarmError } from '../../lib/errors.js';
 import { inSlices, type Steps } from '../../lib/slices.js';
@@ -30,7 +30,8 @@ export async function getHealth(options: HealthOptions, { caller, signal }: Call
   const outage = await options.barrier().then(() => undefined, outageOf);
   const refusal = whyRefused(store.view, caller, 'managers');
   if (refusal) throw refusal;
-  // Only the leader knows what the nodes have measured. Another manager's call is never forwarded, or it might come back.
+  // Only the leader has the nodes' measurements. A call from another manager is never forwarded, since that might cause
+  // a loop.
   const answer = outage === undefined && caller.kind !== 'node' ? await askLeader(options) : undefined;
   const { view } = store;
   const facts: Facts = {
@@ -51,7 +52,7 @@ function outageOf(error: unknown): string {
   throw error;
 }
 
-/** Undefined: this manager leads, or the leader has just gone, or is of an older version. */
+/** Returns undefined if this manager is the leader, or if the leader has just been lost or runs an older version. */
 async function askLeader({ leaderAddr, leaderLink }: HealthOptions): Promise<Health | undefined> {
   const addr = leaderAddr();
   if (addr === undefined) return undefined;

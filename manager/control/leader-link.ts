@@ -7,11 +7,14 @@ interface Connection {
   addr: string;
   identity: Identity;
   client: ControlClient;
-  /** Calls in progress. */
+  /** The number of calls in progress. */
   calls: number;
 }
 
-/** One connection for the calls that a follower passes on to the leader, since a handshake costs more than most. */
+/**
+ * A shared connection for the calls that a follower forwards to the leader, since a TLS handshake costs more than most
+ * calls.
+ */
 export class LeaderLink {
   readonly #dialer: Pick<Dialer, 'connect' | 'identity'>;
   #open: Connection | undefined;
@@ -20,7 +23,7 @@ export class LeaderLink {
     this.#dialer = dialer;
   }
 
-  /** Connects again for another address, with a new certificate, and after any error. */
+  /** Reconnects if the address or this node's certificate has changed, and after any error. */
   async call<Answer>(addr: string, ask: (leader: ControlClient) => Promise<Answer>): Promise<Answer> {
     const identity = this.#dialer.identity.current;
     if (this.#open?.addr !== addr || this.#open.identity !== identity) this.hangUp();
@@ -36,7 +39,7 @@ export class LeaderLink {
     }
   }
 
-  /** The connection closes when its calls have ended. */
+  /** The connection is closed once its calls in progress have ended. */
   hangUp(): void {
     if (this.#open?.calls === 0) this.#open.client.close();
     this.#open = undefined;

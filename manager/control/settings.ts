@@ -27,12 +27,12 @@ import { checkRouteSettings, nextRouteSettings } from '../rules/validate/route-s
 import type { Store, StoreView } from '../store/types.js';
 import { checkExecForStandby } from '../rules/validate/standby.js';
 
-const CERT_EXPIRY_MIN_NANOS = 3600e9; // Docker: an hour
+const CERT_EXPIRY_MIN_NANOS = 3600e9; // one hour, as in Docker
 const HEARTBEAT_MIN_NANOS = 100e6;
 
 /**
- * Serves the users' requests for the cluster object. It never returns the keys of roots or accounts, and returns the
- * unlock key only on request.
+ * Serves the users' requests for the cluster object. Never returns the private keys of CAs or ACME accounts, and
+ * returns the unlock key only on request.
  */
 export class SettingsApi {
   readonly #store: Store;
@@ -58,7 +58,7 @@ export class SettingsApi {
     return { ...cluster, spec: { ...cluster.spec, acme }, root_ca, unlock_key: none, api_ca };
   }
 
-  /** "" while autolock is off. */
+  /** The key is "" while autolock is off. */
   getUnlockKey(): { unlock_key: string } {
     const { unlock_key: key } = stored(this.#store.view);
     return { unlock_key: key.length > 0 ? formatUnlockKey(key) : '' };
@@ -92,7 +92,7 @@ export class SettingsApi {
       if (spec.exec_off && !cluster.spec.exec_off) checkExecForStandby(view);
       const rotate = request.rotate_unlock_key;
       const unlock_key = nextUnlockKey(cluster.unlock_key, { spec, rotate, random: this.#random });
-      // Anyone who had the old root's key may also have the key of the Docker API's CA.
+      // Anyone who had the old root CA's key may also have the key of the Docker API's CA, so that CA is discarded too.
       const api_ca = rotation ? null : cluster.api_ca;
       const object = makeCluster({ ...cluster, ...request.address_pools, spec, root_ca: ca, unlock_key, api_ca });
       if (request.address_pools) {
@@ -106,7 +106,9 @@ export class SettingsApi {
     return this.get();
   }
 
-  /** Begins a rotation for the cluster at `version`, whose root signs the new one. */
+  /**
+   * Begins a rotation of the root CA, if the cluster object is still at `version`. The current root signs the new one.
+   */
   async #rotation({ version, spec }: UpdateClusterRequest, newRoot: NewRoot): Promise<RootRotation> {
     const { view } = this.#store;
     const cluster = stored(view);
@@ -123,7 +125,7 @@ function stored(view: StoreView): Cluster {
   return cluster;
 }
 
-/** Throws for a setting that no cluster can run with. Zero means Docker's default. */
+/** Throws if a setting is invalid. Zero means Docker's default. */
 export function validateClusterSpec(spec: ClusterSpec): void {
   checkLabels(spec.labels);
   checkExternalCas(spec.external_cas);
@@ -159,7 +161,9 @@ export function validateClusterSpec(spec: ClusterSpec): void {
   }
 }
 
-/** Whether certificates can be signed, by the present root and by the next one. */
+/**
+ * Whether both the current root CA and the next one can sign certificates, with a stored key or through an external CA.
+ */
 function canSign(cluster: Cluster): boolean {
   return [presentSigner(cluster), signerOf(cluster)].every(({ keyPem, urls }) => keyPem !== '' || urls.length > 0);
 }

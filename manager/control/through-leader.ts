@@ -16,7 +16,10 @@ import { notLeader } from '../loops/not-leader.js';
 import { servePlanReboot, type RebootOptions } from '../services/reboots/requests.js';
 import type { LeaderLink } from './leader-link.js';
 
-/** Requests to all nodes. Only the leader can make them, since it knows where their sessions are. */
+/**
+ * Network checks that query all nodes. Only the leader can run them, since only it knows which manager has each node's
+ * session.
+ */
 export interface NodeQuestions {
   verifyNetworks: () => Promise<VerifyNetworksResponse>;
   testPaths: (request: TestPathsRequest) => Promise<TestPathsResponse>;
@@ -24,17 +27,17 @@ export interface NodeQuestions {
 }
 
 export interface LeaderOptions {
-  /** Answers the requests if this manager leads. */
+  /** Runs the checks if this manager is the leader. */
   questions: NodeQuestions;
-  /** host:port of the leader. Undefined: this manager leads, or there is no leader. */
+  /** Returns host:port of the leader, or undefined if this manager is the leader or there is none. */
   leaderAddr: () => string | undefined;
   leaderLink: LeaderLink;
 }
 
 /**
- * Changes a node. For a drain with a time limit, the leader computes the deadline, because it later compares it with
- * its own clock, and other managers' clocks may be wrong. While the managers do not agree on the leader, the clock of
- * the manager that was called counts.
+ * Updates a node. A drain with a time limit is forwarded to the leader, which computes the deadline: it later compares
+ * the deadline with its own clock, and other managers' clocks may be wrong. While the managers do not agree on the
+ * leader, the clock of the called manager is used.
  */
 export async function updateNode(
   nodes: { update: (request: UpdateNodeRequest) => Promise<Node> },
@@ -47,7 +50,10 @@ export async function updateNode(
   return storedNode(await leaderLink.call(addr, (leader) => unary(leader, 'UpdateNode', request, { author })));
 }
 
-/** The leader computes when a reboot is given up, for the same reason. */
+/**
+ * Forwards the start of a reboot to the leader, which computes the reboot's deadline with the clock that later checks
+ * it.
+ */
 export function planReboot(
   request: PlanRebootRequest,
   options: RebootOptions & Pick<LeaderOptions, 'leaderAddr' | 'leaderLink'>,
@@ -58,12 +64,12 @@ export function planReboot(
   return options.leaderLink.call(addr, (leader) => unary(leader, 'PlanReboot', request, { author }));
 }
 
-/** The nodes have a few seconds to answer, all at the same time. */
+/** The nodes are queried in parallel, and each has a few seconds to answer. */
 const TIMEOUT_MS = 60_000;
 
 /**
- * Sends requests to the nodes through the leader. A call from another manager is never forwarded: the two may not agree
- * on the leader yet, and might send it back and forth.
+ * Returns diagnostics that run on the leader. A call from another manager is never forwarded: the two may not agree on
+ * the leader yet, and might send it back and forth.
  */
 export function nodeQuestions(options: LeaderOptions, caller: Caller): NodeQuestions {
   const { questions } = options;

@@ -1,3 +1,4 @@
+/** Serves the `Watch` call, which streams the current objects and then every change of them. */
 import { atEndOfTurn, sleep, type Clock, type Millis } from '../../lib/clock.js';
 import { hasCode, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -17,7 +18,7 @@ export interface WatchSink extends Sink<WatchEventInput> {
   fail(error: Error): void;
 }
 
-/** An event with the stored service or task. Redaction makes a copy, so it waits until the event is sent. */
+/** An event with the unredacted service or task. Redaction makes a copy, so it is deferred until the event is sent. */
 type Unsent = Omit<WatchEventInput, 'service' | 'task'> & { service?: Service; task?: Task };
 
 function shown(event: Unsent): WatchEventInput {
@@ -28,11 +29,11 @@ function shown(event: Unsent): WatchEventInput {
 interface Source {
   store: Store;
   clock: Clock;
-  /** Resolves when this manager's store has everything that is committed. */
+  /** The read barrier: resolves when this manager's store has applied everything that is committed. */
   barrier: () => Promise<void>;
 }
 
-/** Serves one watch until `signal` is aborted. Rejects with the error if it ends earlier. */
+/** Serves one watch until `signal` is aborted. Rejects if the watch fails before that. */
 export async function serveWatch(
   { store, clock, barrier }: Source,
   request: WatchRequest,
@@ -58,16 +59,17 @@ export async function serveWatch(
 }
 
 /**
- * Sends the present state, then `synced`, then every change, in log order and without a gap. If a reader falls
- * limits.watch_queue_max events behind, its watch ends with LIMIT_REACHED. It can begin again, and gets the present
- * state. Returns a function that stops the watch.
+ * Sends the current state, then `synced`, then every change, in log order and without a gap. If a client falls
+ * limits.watch_queue_max events behind, its watch ends with LIMIT_REACHED. The client can then start a new watch, and
+ * gets the current state. Returns a function that stops the watch.
  */
 export function watchStore(store: Store, request: WatchRequest, sink: WatchSink): () => void {
   const scope = scopeOf(request);
   const queue: Unsent[] = [...present(store.view, scope), { synced: { index: store.view.index } }];
   let blocked = false;
   let over = false;
-  // The events of the present state in the queue. They only refer to stored objects, so they count against no limit.
+  // The number of queued events that describe the initial state. They only refer to stored objects, so they do not
+  // count against the queue's limit.
   let backlog = queue.length;
 
   const flush = (): void => {
@@ -117,13 +119,13 @@ export function watchStore(store: Store, request: WatchRequest, sink: WatchSink)
   return stop;
 }
 
-/** A watch may be outdated without notice for this long, plus the time that raft waits for a leader. */
+/** A watch can be stale without notice for this long, plus the time that raft waits for a leader. */
 const CONFIRM_EVERY: Millis = 2_000;
 
 /**
- * Checks regularly that this manager still receives all changes. If it lost the leader, a watch would keep showing an
- * old state as the present one. Resolves when `signal` is aborted with CANCELLED. Rejects with the reason of any other
- * abort, or with the barrier's error.
+ * Repeats the read barrier, to check that this manager still receives all changes. Otherwise a manager that has lost
+ * contact with the leader would keep showing stale state as current. Resolves when `signal` is aborted with CANCELLED.
+ * Rejects with the reason of any other abort, or with the barrier's error.
  */
 export async function untilOutdated(barrier: () => Promise<void>, clock: Clock, signal: AbortSignal): Promise<void> {
   try {
@@ -136,12 +138,12 @@ export async function untilOutdated(barrier: () => Promise<void>, clock: Clock, 
   }
 }
 
-/** The objects that a request includes. */
+/** The objects that a watch includes. */
 interface Scope {
   kinds: ReadonlySet<string>;
-  /** Empty: all. */
+  /** Service ids. Empty means all services. */
   services: ReadonlySet<string>;
-  /** "": all. */
+  /** "" means all stacks. */
   stack: string;
 }
 
@@ -182,7 +184,7 @@ function toMessage(event: StoreEvent, { kinds, services, stack }: Scope): Unsent
     case 'service':
       return isMeant(object.id) && isIn(stack, object.spec.labels) ? { action, service: object } : undefined;
     case 'task':
-      if (object.run) return undefined; // readers look for the service of each task
+      if (object.run) return undefined; // clients expect each task to have a service
       return isMeant(object.service_id) && isIn(stack, object.service_labels) ? { action, task: object } : undefined;
     case 'node':
       return { action, node: object };
@@ -196,7 +198,10 @@ function toMessage(event: StoreEvent, { kinds, services, stack }: Scope): Unsent
   }
 }
 
-/** A removal counts from when the user asked for it, although the data may be kept for a while. */
+/**
+ * Converts an event of a secret or config. Its removal is reported when the user requests it, although the data may be
+ * kept for a while.
+ */
 function payloadMessage(event: Extract<StoreEvent, { kind: PayloadKind }>): Unsent | undefined {
   const { action, kind, object } = event;
   if (isVariableValue(object)) return undefined;

@@ -4,9 +4,9 @@ import { fitTransaction } from '../store/transaction.js';
 import type { Store, StoreChange, StoreView } from '../store/types.js';
 
 /**
- * Commits many independent writes in order, in as few transactions as the limits allow. `decide` returns at most
- * `changesPerItem` changes for each item and has no side effects. A batch that is too large for one raft entry is
- * halved. Any other error ends the function: earlier batches are stored, later ones are not.
+ * Commits many independent writes in order, in as few transactions as the limits allow. `decide` must return at most
+ * `changesPerItem` changes for each item, and have no side effects. A batch that is too large for one raft entry is
+ * split in half. Any other error is thrown: earlier batches stay committed, and later ones are not attempted.
  */
 export async function commitBatches<T>(
   store: Store,

@@ -12,7 +12,7 @@ import { SideJobs } from './side-jobs.js';
 
 const RETRY_FIRST_MS = 100;
 const RETRY_MOST_MS = 10_000;
-/** The `concurrency` of a loop whose keys do not depend on each other. Raft stores their writes in one round. */
+/** The `concurrency` of a loop whose keys are independent. Raft then commits their writes in one round. */
 export const CONCURRENT_KEYS = 16;
 
 /** The dependencies of every leader loop. */
@@ -21,28 +21,29 @@ export interface LoopOptions {
   clock: Clock;
   random: Random;
   log: Log;
-  /** Called with an unexpected error. The process should end. */
+  /** Called with an unexpected error. The process should exit. */
   onFatal: (error: unknown) => void;
-  /** How long a loop that starts now only watches the store, before it begins to work. Default: 0. */
+  /** Returns how long a starting loop only collects keys before it begins to reconcile them. Default: 0. */
   startDelay?: () => Millis;
 }
 
 /**
- * The base of the leader's loops. A loop has a queue of keys, such as ids of services, and calls `reconcile` for each
- * in the order they were enqueued. It never polls, and lets other events run after each slice of its work.
+ * The base class of the leader's reconciliation loops, similar to a Kubernetes controller with its work queue. A loop
+ * has a queue of keys, such as service ids, and calls `reconcile` for each in the order in which they were enqueued. It
+ * never polls, and yields to the event loop after each time slice.
  *
- * A key that is enqueued twice runs once, and a key that is enqueued while it runs runs again. After a retryable error, or
- * a write with unknown outcome, the key runs again with growing pauses. Any other expected error is logged, and the key
- * waits until it is enqueued again.
+ * A key that is enqueued twice runs once, and a key that is enqueued while it runs runs again. After a retryable error,
+ * or a write with an unknown outcome, the key is retried with exponential backoff. Any other expected error is logged,
+ * and the key waits until it is enqueued again.
  */
 export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> implements LeaderLoop {
   abstract readonly name: string;
   protected readonly options: Options;
-  /** For slow work. Each start makes a new one, and `stop` aborts it. */
+  /** Runs slow work outside the store. Each `start` creates a new instance, and `stop` aborts its jobs. */
   protected jobs: SideJobs;
   /**
-   * While nothing runs, the first key waits this long for others. Default: only until the caller has received its
-   * answer.
+   * When the loop is idle, the first key waits this long for further keys. By default it waits only until the writer
+   * that caused it has received its response.
    */
   protected readonly debounce: Millis | undefined;
   /** After it has begun to work, the loop does not begin again for this long. So only later keys wait for others. */
@@ -50,9 +51,9 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
   /** How many keys may run at once. The same key never runs twice at once. */
   protected readonly concurrency: number = 1;
   readonly #queue = new Set<string>();
-  /** The keys that run. */
+  /** The keys that are being reconciled. */
   readonly #active = new Set<string>();
-  /** What `enqueueEach` has left to do. */
+  /** The unfinished iterations of `enqueueEach`. */
   #walks: Steps[] = [];
   readonly #timers = new Map<string, { at: Millis; cancel: Cancel }>();
   readonly #backoffs = new Map<string, Backoff>();
@@ -62,21 +63,21 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
   #unwatch: Cancel | undefined;
   #running: Promise<void> | undefined;
   #endDebounce: () => void = () => undefined;
-  /** Ends the wait for a key that can run. */
+  /** Wakes `#run` while it waits for a key that can run. */
   #wake: () => void = () => undefined;
 
   constructor(options: Options) {
     this.options = { ...options, store: signed(options.store, () => ({ loop: this.name })) };
     this.jobs = new SideJobs(options);
   }
-  /** Brings the key's object to its wanted state. Decides by what is stored, not by what happened. */
+  /** Brings the key's object to its desired state. Level-triggered: decides by what is stored, not by the event. */
   protected abstract reconcile(key: string): Promise<void>;
   /** Enqueues every key that may need work: at the start, and after the whole store was replaced. */
   protected abstract enqueueAll(): void;
-  /** For each kind that matters: enqueues the keys that a change affects. */
+  /** A handler for each relevant kind of object, which enqueues the keys that a change affects. */
   protected abstract readonly watches: Watches;
 
-  /** Runs the key soon. While the loop is not started, it only keeps the key. */
+  /** Schedules the key for reconciliation. A loop that is not started only queues the key. */
   enqueue(key: string): void {
     this.#queue.add(key);
     this.#pump();
@@ -94,7 +95,9 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
     });
     this.#timers.set(key, { at, cancel });
   }
-  /** For many objects: calls `enqueueFor` for each of them soon, in slices. An object may be out of date by then. */
+  /**
+   * Calls `enqueueObject` for each of many objects, asynchronously and in time slices. An object may be stale by then.
+   */
   protected enqueueEach<T>(objects: Iterable<T>, enqueueFor: (object: T) => void): void {
     this.#walks.push(eachInSteps(objects, enqueueFor));
     this.#pump();
@@ -112,7 +115,7 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
     this.#pump();
     this.enqueueAll();
   }
-  /** Resolves when nothing runs. Nothing runs again until the next `start`. */
+  /** Resolves when no key and no job is running. Nothing runs again until the next `start`. */
   async stop(): Promise<void> {
     this.#unwatch?.();
     this.#unwatch = undefined;
@@ -147,13 +150,13 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
       await new Promise<void>((resolve) => (this.#wake = resolve));
     }
   }
-  /** Returns whether there was a step to take. */
+  /** Takes one step of the oldest scan. Returns false if there is no scan. */
   #walk(): boolean {
     const [walk] = this.#walks;
     if (walk?.next().done) this.#walks.shift();
     return walk !== undefined;
   }
-  /** Returns whether there was a key that could begin. */
+  /** Returns false if no key can start now. */
   #beginKey(): boolean {
     if (this.#active.size >= this.concurrency) return false;
     for (const key of this.#queue) {
@@ -172,7 +175,7 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
   }
   async #debounce(): Promise<void> {
     const { clock } = this.options;
-    // Lets pending promise callbacks run first, including those that answer callers.
+    // Let pending promise callbacks run first, including those that send responses to callers.
     await new Promise((resolve) => process.nextTick(resolve));
     const early = this.#notBefore - clock.monotonic();
     const debounce = early > 0 ? Math.max(early, this.debounce ?? 0) : this.debounce;
@@ -195,9 +198,9 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
       if (!this.#started) return log.debug({ loop: name, key, err: error }, 'ended by the stop of its loop');
       if (!(error instanceof SwarmError)) return onFatal(error);
       if (!isTransient(error)) return log.error({ loop: name, key, err: error }, 'failed; waits for the next change');
-      this.#queue.delete(key); // even if it was enqueued meanwhile, or a failing key would run without a pause
+      this.#queue.delete(key); // even if it was enqueued meanwhile, or it would skip the backoff
       const wait = this.#backoffOf(key).next();
-      // When a lead ends, a thousand keys may fail with this error. Raft has already logged it.
+      // When leadership is lost, a thousand keys may fail with this error. Raft has already logged it.
       const level = isAboutTheLead(error) ? 'debug' : 'warn';
       log[level]({ loop: name, key, err: error, wait_ms: wait }, 'failed; will be tried again');
       this.enqueueAfter(key, wait);

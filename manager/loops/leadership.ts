@@ -3,15 +3,15 @@ import { swarmError } from '../../lib/errors.js';
 import type { LeaderLoop } from '../store/types.js';
 
 /**
- * After an election, the writes that have waited for it go first. For this long, the leader's loops put off their pass
- * over the whole state, and the other managers put off the TLS handshakes of their links.
+ * After an election, the writes that were waiting for a leader go first. For this long, the leader's loops delay their
+ * pass over the whole state, and the other managers delay the TLS handshakes of their links to the leader.
  */
 export const WRITES_FIRST: Millis = 100;
 
 /**
- * Whether the decisions of the leader's loops may be written. When this manager leads again, a loop from an earlier
- * term may still be ending. Raft would accept its writes as writes of the new term, before everything that another
- * leader wrote meanwhile is applied here.
+ * A fence for the writes of the leader's loops. When this manager becomes the leader again, a loop from an earlier term
+ * may still be stopping. Raft would accept its writes as writes of the new term, before everything that another leader
+ * wrote meanwhile is applied here.
  */
 export class LeaderTerm {
   isCurrent = false;
@@ -23,22 +23,22 @@ export class LeaderTerm {
 }
 
 /**
- * Starts the leader's loops when this manager begins to lead, and stops them when it ceases to lead. No loop starts
- * before its last run has completely stopped. Until then, nothing is written: see LeaderTerm.
+ * Starts the leader's loops when this manager becomes the leader, and stops them when it loses leadership. No loop
+ * starts before its previous run has completely stopped. Until then, LeaderTerm rejects all their writes.
  */
 export class Leadership {
   readonly #loops: readonly LeaderLoop[];
   readonly #term: LeaderTerm;
   readonly #onFatal: (error: unknown) => void;
   #running = false;
-  /** How often the leadership has changed. */
+  /** How many times the leadership has changed. */
   #changes = 0;
   #queue: Promise<void> = Promise.resolve();
 
   /**
-   * Starts the loops in the given order. Stops them in reverse order, all at once, so that no loop keeps trying to
-   * write, which is already refused, while another one ends. `term` is held while they may write. `onFatal` is called
-   * if a loop could not be started or stopped.
+   * The loops are started in the given order. They are stopped in reverse order and concurrently, so that no loop keeps
+   * retrying rejected writes while another one stops. `term.isCurrent` is true while they may write. `onFatal` is
+   * called if a loop could not be started or stopped.
    */
   constructor(loops: readonly LeaderLoop[], term: LeaderTerm, onFatal: (error: unknown) => void) {
     this.#loops = loops;
@@ -61,7 +61,7 @@ export class Leadership {
   async #follow(leading: boolean, change: number): Promise<void> {
     if (leading === this.#running) return;
     this.#running = leading;
-    this.#term.isCurrent = leading && change === this.#changes; // otherwise the lead is already lost again
+    this.#term.isCurrent = leading && change === this.#changes; // otherwise leadership is already lost again
     if (leading) for (const loop of this.#loops) loop.start();
     else await Promise.all([...this.#loops].reverse().map((loop) => loop.stop()));
   }

@@ -1,7 +1,8 @@
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 
 /**
- * Returns the error of a manager that does not lead. `leader`: host:port of the leader, for the caller to connect to.
+ * Returns the error for a call that only the leader can serve. `leader` is the host:port that the caller should connect
+ * to instead.
  */
 export function notLeader(leader: string | undefined): SwarmError {
   if (leader === undefined) return swarmError('RAFT_NOT_LEADER', { hint: ': there is none at present' });

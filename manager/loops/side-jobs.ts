@@ -13,7 +13,7 @@ interface Options {
   onFatal: (error: unknown) => void;
 }
 
-/** The slow work of a loop outside the store, such as calls to nodes, from the start of the loop to its stop. */
+/** Runs a loop's slow work outside the store, such as calls to nodes, and aborts that work when the loop stops. */
 export class SideJobs {
   readonly #options: Options;
   readonly #stopping = new AbortController();
@@ -34,7 +34,9 @@ export class SideJobs {
     return this.#jobs.has(key);
   }
 
-  /** Runs a job in the background, unless the loop has stopped. An error is fatal, except the reason of its abort. */
+  /**
+   * Runs a job in the background, unless the loop has stopped. Any error is fatal, except the job's own abort reason.
+   */
   start(key: string, work: Work<void>, onEnd?: () => void): void {
     if (this.signal.aborted) return;
     const controller = new AbortController();
@@ -54,7 +56,10 @@ export class SideJobs {
     await this.#jobs.get(key)?.done;
   }
 
-  /** Gives the work its own signal. Node.js 20 keeps some memory for each `AbortSignal.any` on one that lives long. */
+  /**
+   * Runs the work with its own signal, which is aborted when the loop stops. This avoids `AbortSignal.any`, which in
+   * Node.js 20 leaks some memory for each call on a long-lived signal.
+   */
   async run<Result>(work: Work<Result>, controller = new AbortController()): Promise<Result> {
     const abort = (): void => controller.abort(this.signal.reason);
     if (this.signal.aborted) abort();
@@ -65,11 +70,11 @@ export class SideJobs {
       this.signal.removeEventListener('abort', abort);
     }
   }
-  /** Aborts the work after `ms`, and when the loop stops. */
+  /** Aborts the work after `ms`, or when the loop stops. */
   inTime<Result>(ms: Millis, work: Work<Result>): Promise<Result> {
     return this.run((signal) => inTime(this.#options.clock, { ms, signal }, work));
   }
-  /** Repeats the work after each SwarmError, with growing pauses, until it succeeds or the loop stops. */
+  /** Retries the work with exponential backoff after each SwarmError, until it succeeds or the loop stops. */
   async retry(work: () => Promise<void>): Promise<void> {
     const { clock, random } = this.#options;
     const backoff = new Backoff({ first: 100, most: 5_000, random });
@@ -83,7 +88,7 @@ export class SideJobs {
     }
   }
 
-  /** Aborts all work at once, and resolves when the jobs in the background have ended. */
+  /** Aborts all work, and resolves when the background jobs have ended. */
   async stop(): Promise<void> {
     this.#stopping.abort(swarmError('CANCELLED', { why: 'this manager no longer leads' }));
     await Promise.all([...this.#jobs.values()].map(({ done }) => done));

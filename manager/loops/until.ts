@@ -7,7 +7,10 @@ interface Waiter {
   signal: AbortSignal;
 }
 
-/** Waits until the store meets a condition. Returns false after `ms`. Rejects with the reason of the signal. */
+/**
+ * Waits until `isMet` returns true, and checks it after each commit. Returns false after `timeoutMs`. Rejects with the
+ * signal's reason if it is aborted.
+ */
 export async function untilStored(
   { store, clock, signal }: Waiter,
   isMet: () => boolean,

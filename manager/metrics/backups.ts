@@ -1,4 +1,4 @@
-/** The metrics about the safety of data. */
+/** Metrics about backups, and about diverged copies of volumes. */
 import { parseTime } from '../../lib/clock.js';
 import { gauge, type Reading } from '../../lib/metrics.js';
 import { setsRepositoryOf, stackPolicyOf } from '../../model/stack/backup.js';
@@ -9,7 +9,10 @@ import type { StoreView } from '../store/types.js';
 
 export const BACKUP = ['volume', 'target'] as const;
 
-/** Returns all that is backed up. `id`: of the volume, of a stack's repository, or of the target for the managers' own backups. */
+/**
+ * Returns everything that has scheduled backups: stacks, volumes, and the managers' state. `id` is that of the stack's
+ * repository, of the volume, or of the backup target for the managers.
+ */
 export function backedUp({ services, stackBackups, volumes, backupTargets }: StoreView) {
   return [
     ...[...stackBackups.values()].flatMap(({ id, status }) => {

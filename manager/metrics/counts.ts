@@ -1,4 +1,4 @@
-/** The counters and histograms of what has happened in the cluster. */
+/** Counters and histograms of the outcomes of task starts, updates, job runs, deploys and backups. */
 import { counter, Durations, histogram, printers, type Printer, type Reading, type Series } from '../../lib/metrics.js';
 import { deployedStacks, sinceRemoval } from '../../model/revision/stack-history.js';
 import { stackOfRepository } from '../../model/stack/backup.js';
@@ -67,7 +67,7 @@ export const COUNT_METRICS: Reading<Counted>[] = [
 const MINUTES = [1, 2.5, 5, 10, 20, 30, 60, 120, 300, 600, 1800];
 const HOURS = [1, 5, 15, 60, 300, 900, 1800, 3600, 3 * 3600, 12 * 3600];
 
-/** They have no labels: for each service, they would be more series than all others together. */
+/** The histograms have no labels: one for each service would add more series than all other metrics together. */
 export const DURATION_METRICS = new Map([
   [
     'start',

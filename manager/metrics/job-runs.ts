@@ -1,4 +1,6 @@
-/** How the runs of jobs have ended. The store has no record of that, only their tasks. */
+/**
+ * Tracks how the runs of jobs have ended. The store has no record of a run, so this is derived from the run's tasks.
+ */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
 import { slotOf } from '../../model/convergence/observed.js';
@@ -30,7 +32,7 @@ export class JobRuns {
     return this.#jobs.get(jobId);
   }
 
-  /** Learns what the stored tasks tell: at the start, and after a snapshot. */
+  /** Derives the runs from the stored tasks. Called at the start, and after a snapshot. */
   recall(moment: Moment): void {
     const { view } = moment;
     for (const id of this.#jobs.keys()) if (!view.services.get(id)) this.#jobs.delete(id);
@@ -59,7 +61,7 @@ export class JobRuns {
     });
   }
 
-  /** Returns whether the run is news. */
+  /** Returns false if the run, or a later one, is already recorded. */
   #note({ id }: Service, run: Run): boolean {
     const known = this.#jobs.get(id);
     if (known && known.last.iteration >= run.iteration) return false;
@@ -68,20 +70,23 @@ export class JobRuns {
   }
 }
 
-/** Undefined: it has not ended. */
+/** Returns undefined if the job's current run has not ended. */
 function presentRun({ view, now }: Moment, job: Service): Run | undefined {
   const tasks = [...view.tasks.byService(job.id)].filter((task) => isOfCurrentRun(task, job));
   const slots = slotsOf(view, job, tasks);
   return slots?.every((slot) => slotState(slot, job, now) === 'finished') ? runOf(slots) : undefined;
 }
 
-/** An earlier run without success may have been cut short, or have lost tasks from the history. So it tells nothing. */
+/**
+ * For earlier runs, only success can be recognized: a run without it may have been cut short, or have lost tasks from
+ * the history.
+ */
 function goodRun(view: StoreView, job: Service, tasks: readonly Task[]): Run | undefined {
   const slots = slotsOf(view, job, tasks);
   return slots?.every(isDone) ? runOf(slots) : undefined;
 }
 
-/** Undefined: not all have begun. A global job does not wait for nodes that are down or drained. */
+/** Returns undefined if not all slots have begun. A global job does not wait for nodes that are down or drained. */
 function slotsOf(view: StoreView, job: Service, tasks: readonly Task[]): Task[][] | undefined {
   const counts = (task: Task): boolean => endedByItself(task) || (isWanted(task) && !isLost(task, view));
   const slots = [...groupBy(tasks, slotOf).values()].filter((slot) => !isGlobal(job) || slot.slice(-1).some(counts));

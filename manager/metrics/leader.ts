@@ -1,4 +1,4 @@
-/** What only the leader tells. */
+/** The metrics that only the leader exports. */
 import { groupBy } from '../../lib/group-by.js';
 import { counter, gauge, only, printers, type Printer, type Reading } from '../../lib/metrics.js';
 import { hostMetrics, useMetrics } from '../../model/usage/metrics.js';

@@ -1,9 +1,9 @@
 /**
- * The metrics of one manager, from its start to its end.
+ * Collects the Prometheus metrics of one manager while it runs.
  *
- * Owns: the counters and histograms. Watches: the store's commits, the leadership, the manager's own writes.
- * Writes: nothing. Never: counts a commit that it applies while it does not lead. So no two managers count the same
- * one, and a replay of the log counts nothing.
+ * Owns: the counters and histograms. Watches: the store's commits, the leadership, the manager's own writes. Writes:
+ * nothing. Never: counts a commit that it applies while it does not lead. So no two managers count the same commit, and
+ * a replay of the log counts nothing.
  */
 import type { Cancel, Clock } from '../../lib/clock.js';
 import { Durations, printers, type Printer } from '../../lib/metrics.js';

@@ -1,4 +1,4 @@
-/** What a write of the store counts as. Pure. */
+/** Classifies a store event as an outcome for the metrics, such as a failed task or a completed update. Pure. */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { taskReason } from '../../model/reasons.js';
 import { setsRepositoryOf } from '../../model/stack/backup.js';
@@ -14,7 +14,10 @@ import type {
 import { managersBackup } from '../monitoring/timeline/derive/volumes.js';
 import type { StoreEvent } from '../store/types.js';
 
-/** All are known in advance, so that each series begins with 0. Otherwise Prometheus would miss its first step. */
+/**
+ * All outcomes are listed in advance, so that each series begins at 0. Otherwise Prometheus would miss its first
+ * increment.
+ */
 export const OUTCOMES = {
   start: ['running'],
   failure: ['exited', 'out_of_memory', 'unhealthy', 'never_ready', 'start_failed', 'rejected'],
@@ -46,7 +49,7 @@ function ofTask(old: Task, task: Task): Outcome | undefined {
   const { service_id: subject, status } = task;
   if (old.running_since === '' && task.running_since !== '')
     return { topic: 'start', subject, outcome: 'running', took: between(task.created_at, task.running_since) };
-  // An unheard task has ended with its node, and did not fail by itself.
+  // `unheard` means that the task was lost with its node, and did not fail by itself.
   if (status.state === old.status.state || status.unheard) return undefined;
   if (status.state === 'rejected') return { topic: 'failure', subject, outcome: 'rejected' };
   if (status.state !== 'failed') return undefined;

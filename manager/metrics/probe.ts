@@ -1,4 +1,7 @@
-/** What a manager lets its metrics see. It is the only file here that a daemon without `--metrics` loads. */
+/**
+ * The parts of a manager that its metrics read. This is the only file in this folder that a daemon without `--metrics`
+ * loads.
+ */
 import type { Clock, Millis } from '../../lib/clock.js';
 import type { RaftNode } from '../../raft/node.js';
 import type { Dispatcher } from '../cluster/dispatcher/dispatcher.js';
@@ -12,7 +15,7 @@ export interface Probe {
   dispatcher: Pick<Dispatcher, 'sessions'>;
   recentUse: Pick<RecentUse, 'ofNode' | 'ofServices'>;
   requests: Pick<RecentRequests, 'ofService' | 'totalOf'>;
-  /** Set by whoever wants to know. */
+  /** Called after each raft proposal of this manager. Set while metrics are collected. */
   onProposal?: ((took: Millis, isCommitted: boolean) => void) | undefined;
 }
 

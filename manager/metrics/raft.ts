@@ -1,4 +1,4 @@
-/** What each manager tells about itself as a member of the raft group. */
+/** The metrics that each manager exports about itself as a member of the raft group. */
 import { counter, gauge, histogram, only, type Reading } from '../../lib/metrics.js';
 import type { Compaction, RaftStatus } from '../../raft/node-options.js';
 

@@ -1,4 +1,4 @@
-/** What the proxies have answered. Only the leader tells it. */
+/** Metrics about the HTTP requests that the proxies have served. Only the leader exports them. */
 import type { Millis } from '../../lib/clock.js';
 import { counter, gauge, printers, type Printer, type Reading } from '../../lib/metrics.js';
 import { servedRoutes } from '../../model/route/hosts.js';
@@ -16,7 +16,10 @@ interface Source {
   now: Millis;
 }
 
-/** A service that may get canaries has their series from the start, so that Prometheus sees their first step. */
+/**
+ * Yields a series for each service's stable tasks, and one for its canaries. A service that may get canaries has that
+ * series from the start, so that Prometheus sees its first increment.
+ */
 function* bySide(
   { services }: Source,
   sidesOf: (serviceId: string) => Sides | undefined,

@@ -1,6 +1,6 @@
 /**
- * What each manager tells from its own copy of the state. So it also works without a majority, when it is needed most.
- * The names that begin with `swarm_manager_` are those of Docker Swarm, which dashboards know.
+ * The metrics that each manager exports from its local store. So they also work without a quorum, when they are needed
+ * most. The names that begin with `swarm_manager_` are those of Docker Swarm, which existing dashboards use.
  */
 import { mapLazily } from '../../lib/listing.js';
 import { gauge, only, type Reading, type Series } from '../../lib/metrics.js';

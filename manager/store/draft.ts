@@ -1,4 +1,7 @@
-/** A view of the store with changes that are not stored. Decisions that build on each other read and write it. */
+/**
+ * A draft is a view of the store with uncommitted changes on top. Decisions that build on each other read and write it,
+ * and each sees the effects of the earlier ones.
+ */
 import { STACK_LABEL } from '../../model/labels.js';
 import { claimedHosts } from '../../model/route/hosts.js';
 import { volumeNamesOf } from '../../model/volume/names.js';
@@ -32,12 +35,12 @@ class DraftTable<T extends { id: string }, Stored extends Table<T>> implements T
   remove(id: string): void {
     if (!this.#added.delete(id)) this.#changed.set(id, undefined);
   }
-  /** Corrects the result of a stored index whose keys may have changed. */
+  /** Applies the draft to the result of a stored index, for keys that a change may have altered. */
   protected reselect(found: Iterable<T>, matches: (object: T) => boolean): T[] {
     const drafted = [...this.#changed.values(), ...this.#added.values()].filter((object) => object !== undefined);
     return [...[...found].filter(({ id }) => !this.#changed.has(id)), ...drafted.filter(matches)];
   }
-  /** Completes the result of a stored index. No change may alter the key of that index. */
+  /** Applies the draft to the result of a stored index, for keys that no change may alter. */
   protected select(found: Iterable<T>, matches: (object: T) => boolean): T[] {
     return [...[...found].flatMap(({ id }) => this.get(id) ?? []), ...[...this.#added.values()].filter(matches)];
   }
@@ -99,7 +102,7 @@ class Secrets extends DraftTable<Secret, StoreView['secrets']> {
   }
 }
 
-/** Returns the view as it is after those of the changes that create secrets. */
+/** Returns a view that also has the secrets that `changes` create. */
 export function withCreatedSecrets(view: StoreView, changes: readonly StoreChange[]): StoreView {
   if (changes.length === 0) return view;
   const secrets = new Secrets(view.secrets);

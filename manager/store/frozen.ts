@@ -3,13 +3,15 @@ import { owned } from '../../lib/own-buffers.js';
 /**
  * Returns a frozen copy to store, since other code will refer to it.
  *
- * The copy must not begin with the spread. V8 gives each such object a hidden class of its own when it is frozen, which
- * takes memory, and makes a search through the objects several times slower.
+ * The object literal must not begin with the spread. V8 gives each such object a hidden class of its own when it is
+ * frozen, which takes memory, and makes a search through the objects several times slower.
  */
 export const frozen = <T extends { id: string }>(object: T): T =>
   deeplyFrozen({ id: object.id, ...(object as object) }) as T;
 
-/** Bytes cannot be frozen. They are copied, or a small secret would keep its whole raft entry or snapshot. */
+/**
+ * Buffers cannot be frozen. They are copied, or a small secret would keep its whole raft entry or snapshot in memory.
+ */
 function deeplyFrozen<T extends object>(value: T): T {
   if (Object.isFrozen(value) || ArrayBuffer.isView(value)) return value;
   for (const key in value) {

@@ -53,7 +53,10 @@ export const isNamedKind = (kind: Kind): kind is NamedKind => NAMED.has(kind);
 type WritableTables = { readonly [K in Kind as Declared[K]['table']]: TableFor<K> };
 type ReadableTables = { [Name in keyof WritableTables]: Omit<WritableTables[Name], 'put' | 'delete' | 'adopt'> };
 
-/** What is stored at present. Values are immutable: a later write creates new ones. Finish iterating before you await. */
+/**
+ * The current content of the store. Values are immutable: a later write creates new ones. Finish iterating before you
+ * await.
+ */
 export interface StoreView extends ReadableTables {
   /** Raft index of the last applied transaction. */
   readonly index: number;

@@ -4,7 +4,7 @@
  * Owns: all stored objects, their indexes, versions and times.
  * Watches: nothing; raft calls `apply`, `snapshot` and `restore` in log order.
  * Writes: by proposing transactions to raft, never directly: what is not in the log is not stored.
- * Never: waits, reads a clock or uses chance inside `apply`; applies a part of a transaction.
+ * Never: waits, reads a clock or uses randomness inside `apply`; applies a part of a transaction.
  */
 import { assert, must } from '../../lib/assert.js';
 import { rfc3339, type Cancel, type Clock } from '../../lib/clock.js';
@@ -41,7 +41,7 @@ import type {
   WriteOptions,
 } from './types.js';
 
-/** Throws if a change must not be proposed. It is not asked when the log is applied. */
+/** Throws if a change must not be proposed. It does not run when the log is applied. */
 export type WriteCheck = (view: StoreView, change: StoreChange) => void;
 
 export class MemoryStore implements Store, StateMachine<ApplyResult> {
@@ -70,7 +70,7 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
 
   /**
    * Returns the same store for loops that must not write once another manager leads. `update` then refuses with
-   * RAFT_NOT_LEADER, or with the error that `assertInOffice` throws.
+   * RAFT_NOT_LEADER, or with the error that `assertStillLeader` throws.
    */
   asLeader(assertInOffice: () => void): Store {
     return {
@@ -86,7 +86,10 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
     };
   }
 
-  /** See Store.update. Rejects with the refusal, LIMIT_REACHED, RAFT_ENTRY_TOO_LARGE, or the proposer's error. */
+  /**
+   * See Store.update. Rejects with the reason why the transaction was refused, LIMIT_REACHED, RAFT_ENTRY_TOO_LARGE, or
+   * the proposer's error.
+   */
   update(decide: (view: StoreView) => readonly StoreChange[], options: WriteOptions = {}): Promise<void> {
     return this.#update(decide, options, { asLeader: false });
   }
@@ -174,7 +177,7 @@ function write<K extends Kind>(
     table.delete(object.id);
     return { action, kind, object: old } as StoreEvent;
   }
-  // Just read from the log, so nothing else refers to it yet.
+  // The object was just decoded from the log, so nothing else refers to it yet.
   const stored = frozen(Object.assign(object, { version: { index } }));
   table.put(stored);
   return { action, kind, object: stored, ...(old && { old }) } as StoreEvent;

@@ -16,14 +16,17 @@ interface TableIndex<T> {
 }
 
 /**
- * Finds rows by another key than their id, in the order in which they got that key. A lookup costs as much as it finds.
- * Contains only ids, so a write that does not change the key costs only the comparison.
+ * Finds rows by another key than their id, in the order in which they got that key. A lookup takes time in proportion
+ * to its result. Contains only ids, so a write that does not change the key costs only the comparison.
  */
 class Index<T extends { id: string }> implements TableIndex<T> {
   #rows: ReadonlyMap<string, T>;
   readonly #keyOf: (row: T) => string;
   readonly #hasSameKey: (a: T, b: T) => boolean;
-  /** Most slots have one task: a set for each of them would need more memory than the tasks. */
+  /**
+   * Row ids by key. A single id is stored without a set: most slots have one task, and a set for each would need more
+   * memory than the tasks.
+   */
   #groups = new Map<string, string | Set<string>>();
 
   /**
@@ -68,7 +71,10 @@ class Index<T extends { id: string }> implements TableIndex<T> {
   }
 }
 
-/** Finds rows by any number of keys. Each write computes all keys of the row, unless `hasSameKeys` spares it. */
+/**
+ * Finds rows by any number of keys. Each write computes all keys of the row, unless `hasSameKeys` shows that they are
+ * unchanged.
+ */
 class MultiIndex<T extends { id: string }> implements TableIndex<T> {
   #rows: ReadonlyMap<string, T>;
   readonly #keysOf: (row: T) => readonly string[];

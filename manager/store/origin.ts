@@ -1,11 +1,14 @@
-/** Says who writes, and what the timeline should know besides the changes. */
+/**
+ * What a transaction records for the timeline besides its changes: its origin (the time, and the user or loop that
+ * wrote it), and notes (facts that no stored object shows, such as an exec).
+ */
 import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
 import { MONITORING_LEVEL } from '../../model/features/table.js';
 import type { Note } from '../../model/timeline/types.js';
 import type { Cluster } from '../../proto/types.js';
 import type { Store, StoreChange, StoreView, WriteOptions } from './types.js';
 
-/** Whether all managers know origins and notes. */
+/** Whether all managers support origins and notes. */
 export const keepsOrigins = (view: StoreView): boolean => (view.cluster()?.feature_level ?? 0) >= MONITORING_LEVEL;
 
 /** Returns the same store, whose writes name their author or loop. */
@@ -21,11 +24,11 @@ export function signed(store: Store, signature: () => Pick<WriteOptions, 'author
 export const writeNotes = (store: Pick<Store, 'update'>, ...notes: Note[]): Promise<void> =>
   store.update(() => [], { notes });
 
-/** A restored backup uses raft indexes again, so each recovery begins a new epoch of the timeline. */
+/** A restored backup reuses raft indexes, so each recovery begins a new epoch of the timeline. */
 export const epochOf = (cluster: Cluster | undefined): Millis =>
   cluster?.recovered_at ? parseTime(cluster.recovered_at) : 0;
 
-/** Returns the write of a recovery. The epoch rises even if the clock is wrong. */
+/** Returns the change that begins a new epoch at a recovery. The epoch rises even if the clock is wrong. */
 export function newEpoch(view: StoreView, now: Millis): (StoreChange & { kind: 'cluster' })[] {
   const cluster = view.cluster();
   if (!cluster || !keepsOrigins(view)) return [];

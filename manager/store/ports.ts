@@ -21,7 +21,7 @@ function published({ spec, endpoint }: Publisher): PortConfig[] {
   return [...wanted.filter((port) => port.published_port !== 0), ...chosen];
 }
 
-/** Returns the previous specification, while an update may return to it without a user. */
+/** Returns the previous specification, while a failed update would roll back to it automatically. */
 export function restorableSpec({ spec, update_status, previous_spec }: Publisher): ServiceSpec | undefined {
   const mayComeBack = update_status?.state === 'updating' && spec.update_config?.failure_action === 'rollback';
   return mayComeBack ? (previous_spec ?? undefined) : undefined;
@@ -35,7 +35,7 @@ function claimsOf(service: Publisher): PortConfig[] {
   return previous ? [...published(service), ...published({ ...service, spec: previous })] : published(service);
 }
 
-/** Whether `port` equals `open`, which leaves the published port to the cluster, with a port filled in. */
+/** Whether `port` is `dynamic`, a port whose published port the cluster chooses, with that choice filled in. */
 export function isChosenFor(port: PortConfig, open: PortConfig): boolean {
   return (
     port.published_port !== 0 &&
@@ -49,7 +49,7 @@ export function isChosenFor(port: PortConfig, open: PortConfig): boolean {
 
 export const claimKeys = (service: Publisher): string[] => [...new Set(claimsOf(service).map(portKey))];
 
-/** Whether no node can have both. */
+/** Whether no node can publish both ports. */
 function clash(a: PortConfig, b: PortConfig): boolean {
   if (portKey(a) !== portKey(b) || (!isMeshPort(a) && !isMeshPort(b))) return false;
   return a.host_ip === '' || b.host_ip === '' || a.host_ip === b.host_ip;

@@ -8,7 +8,7 @@ const RETRY_MS: Millis = 50;
 const PATIENCE_MS: Millis = 4_000;
 
 /**
- * Lets writes of users and nodes survive a change of leadership: proposals that were definitely refused are repeated.
+ * Lets writes of users and nodes survive a change of leadership: proposals that were definitely refused are retried.
  * The leader's own loops decide again instead.
  */
 export function patientProposer(raft: Pick<RaftNode<ApplyResult>, 'propose'>, clock: Clock): Proposer {

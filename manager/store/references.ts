@@ -1,6 +1,7 @@
 /**
- * Which secrets, configs and networks services refer to. Checked when the log is applied: a removal and a new reference
- * that were decided at the same time, perhaps by two managers, must not both be stored.
+ * Which secrets, configs and networks services refer to. Secrets and configs together are called payloads. Checked when
+ * the log is applied: a removal and a new reference that were decided at the same time, perhaps by two managers, must
+ * not both be stored.
  */
 import { isVariableValue } from '../../model/variables/names.js';
 import type { Config, Network, Secret, Service, ServiceSpec } from '../../proto/types.js';
@@ -25,8 +26,8 @@ export interface Lookup {
 }
 
 /**
- * Whether a user has removed the secret or config. It is kept for an update that may return to it, and for tasks that
- * still have it. It has lost its name, so that a new one can get that name.
+ * Whether a user has removed the secret or config. It is kept for an update that may roll back to it, and for tasks
+ * that still have it. It has lost its name, so that a new one can get that name.
  */
 export const isRemoved = ({ spec }: Secret | Config): boolean => spec.name === '';
 
@@ -48,7 +49,7 @@ export function referencedIds(spec: SecretUser, kind: ReferredKind): string[] {
 export const networkIds = (spec: Pick<ServiceSpec, 'task_template'>): string[] =>
   storedNetworks(spec.task_template).map(({ target }) => target);
 
-/** Returns the ids of these kinds that the present or the previous specification names. */
+/** Returns the ids of these kinds that the current or the previous specification names. */
 export const namedIds = ({ spec, previous_spec: previous }: Service, kinds: readonly ReferredKind[]): string[] =>
   kinds.flatMap((kind) => [...referencedIds(spec, kind), ...(previous ? referencedIds(previous, kind) : [])]);
 
@@ -64,7 +65,7 @@ export function isUser(service: Service, kind: ReferredKind, id: string): boolea
   return !isOver && referencedIds(previous, kind).includes(id);
 }
 
-/** Returns a service that uses it, if there is one. */
+/** Returns a service that uses the object, if there is one. */
 export function userOf(lookup: Lookup, kind: ReferredKind, id: string): Service | undefined {
   for (const service of lookup.byReference(kind, id)) if (isUser(service, kind, id)) return service;
   return undefined;
@@ -97,6 +98,6 @@ export function ingressOf(networks: Iterable<Network>): Network | undefined {
   return undefined;
 }
 
-/** Returns the networks that add addresses to the routing mesh's. */
+/** Returns the networks that add addresses to the ingress network. */
 export const extensionsOf = (networks: Iterable<Network>): Network[] =>
   [...networks].filter(({ spec }) => spec.extension);

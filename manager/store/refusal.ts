@@ -1,4 +1,7 @@
-/** Checks whether a transaction may be applied. It is deterministic, since every manager runs it over the same log. */
+/**
+ * Checks whether a transaction may be applied: versions, unique names, references, published ports and routes. The
+ * check is deterministic, since every manager runs it over the same log.
+ */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { usesMesh } from '../../model/network/needs.js';
 import type { Network, Service } from '../../proto/types.js';
@@ -28,11 +31,14 @@ const isNamed = (change: LoggedChange): change is NamedChange => isNamedKind(cha
 /** The state after the transaction's changes so far. */
 class Overlay implements Lookup, RouteLookup {
   readonly #view: StoreView;
-  /** Ids by kind. Joined into one string each, 100,000 of them would cost more than everything else here. */
+  /**
+   * The ids that the transaction has changed so far, by kind. Joining kind and id into one string would, for 100,000
+   * ids, cost more than everything else here.
+   */
   readonly #seen = new Map<Kind, Set<string>>();
-  /** Objects by kind and id. Undefined: removed. */
+  /** The changed objects of kinds with unique names, by kind and id. Undefined: removed. */
   readonly #named = new Map<string, NamedChange['object'] | undefined>();
-  /** Names, each with its kind. */
+  /** The names that the transaction's objects have, each prefixed with its kind. */
   readonly #names = new Set<string>();
 
   constructor(view: StoreView) {
@@ -130,7 +136,7 @@ class Overlay implements Lookup, RouteLookup {
     if (network.spec.extension) return other ? undefined : swarmError('NOT_FOUND', { kind: 'network', ref: 'ingress' });
     return other && other.id !== network.id ? swarmError('INGRESS_EXISTS', { id: other.id }) : undefined;
   }
-  /** Refuses to remove the mesh's network while a service or an extension needs it. */
+  /** Refuses to remove the ingress network while a service or an extension needs it. */
   #refusalOfMeshless(id: string): SwarmError | undefined {
     const removed = this.#view.networks.get(id)?.spec;
     if (!removed?.ingress || removed.extension) return undefined;

@@ -1,6 +1,7 @@
 /**
  * Which services have which routes. Checked when the log is applied, like ports: two services that are written at the
- * same time must not both get one host and path, nor one of them a route and the other a port of the proxies.
+ * same time must not both get one host and path, nor may one get a route while the other publishes a port that the
+ * proxies need.
  */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { groupBy } from '../../lib/group-by.js';
@@ -64,7 +65,10 @@ export function routeConflict(
   return portRefusal(service, stored, lookup);
 }
 
-/** Returns ROUTE_RESERVED if a confined service gains a route that would keep a removed stack from coming back. */
+/**
+ * Returns ROUTE_RESERVED if a confined service (one deployed by the role `deploy`) gains a route that would block
+ * undoing the removal of another stack.
+ */
 export function findReservedRoute(
   { spec, confinement }: Service,
   stored: Service | undefined,

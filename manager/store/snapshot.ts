@@ -1,6 +1,6 @@
 /**
- * Converts between the tables and an encoded `StoreSnapshot`, a part at a time. Protobuf allows that: encoded messages
- * that follow each other are one message, with the lists of all.
+ * Converts between the tables and an encoded `StoreSnapshot`, a part at a time. Protobuf allows that: concatenated
+ * messages decode as one message, with their repeated fields joined.
  */
 import { nextTurn } from '../../lib/clock.js';
 import { CODING_BYTES, type Pieces } from '../../lib/pieces.js';
@@ -17,7 +17,7 @@ const snapshotCodec = codec<StoreSnapshotInput, StoreSnapshot>('StoreSnapshot');
 
 const fieldOf = (kind: Kind) => `${kind}s` as const satisfies keyof StoreSnapshot;
 
-/** Captures the present state, which costs a reference to each object. The pieces are encoded when they are read. */
+/** Captures the current state, which costs a reference to each object. The pieces are encoded when they are read. */
 export function snapshotOf(view: StoreView): Iterable<Uint8Array> {
   return encoded(
     view.index,
@@ -61,8 +61,8 @@ export async function tablesFrom(snapshot: Pieces): Promise<Tables> {
 }
 
 /**
- * Makes tasks of one version share one spec in memory, as when they were created (see `completed`). A snapshot has a
- * copy in each, and has the services before the tasks.
+ * Makes tasks of one version share one spec in memory, as when they were created (see `expandTask`). A snapshot has a
+ * copy in each task, and has the services before the tasks.
  */
 function withSharedSpec(task: Task, view: StoreView): Task {
   const service = view.services.get(task.service_id);

@@ -1,4 +1,4 @@
-/** The tables that have indexes of their own. */
+/** The store's tables that have secondary indexes. */
 import { STACK_LABEL } from '../../model/labels.js';
 import { claimedHosts } from '../../model/route/hosts.js';
 import { volumeNamesOf } from '../../model/volume/names.js';
@@ -35,15 +35,15 @@ export class ServiceTable extends NamedTable<Service> {
   byPort(key: string): Iterable<Service> {
     return this.#byPort.get(key);
   }
-  /** Returns the services that name the network in their present or previous specification. */
+  /** Returns the services that name the network in their current or previous specification. */
   byNetwork(networkId: string): Iterable<Service> {
     return this.#byNetwork.get(networkId);
   }
-  /** The same for a secret or config. */
+  /** Returns the services that name the secret or config in their current or previous specification. */
   byPayload(id: string): Iterable<Service> {
     return this.#byPayload.get(id);
   }
-  /** Returns the services with a route for this host in their present or previous specification. */
+  /** Returns the services with a route for this host in their current or previous specification. */
   byRouteHost(host: string): Iterable<Service> {
     return this.#byRouteHost.get(host);
   }

@@ -1,4 +1,7 @@
-/** The form of a transaction in the raft log. */
+/**
+ * Encodes and decodes transactions for the raft log. Tasks and service revisions are "abridged" there: they leave out
+ * what every manager has already stored, such as the spec, and are expanded again when the log is applied.
+ */
 import { must } from '../../lib/assert.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -17,13 +20,13 @@ const ORIGIN_BYTES = 1024;
 
 /**
  * A change as read from the log. Its object has all fields that proto/types.ts promises, since only make*() creates
- * objects. `completed` fills in what the log leaves out of a task.
+ * objects. `expandTask` fills in what the log leaves out of a task.
  */
 export type LoggedChange = StoreChange & {
   expectedVersion: number;
   /**
-   * The task lacks what is already stored. For an update, that is what the task was created from. For a new task, it is
-   * the spec, which its service has as of `expectedVersion`.
+   * The task lacks what is already stored. For an update, that is its immutable fields. For a new task, it is the spec,
+   * which its service has as of `expectedVersion`.
    */
   isAbridged: boolean;
 };
@@ -59,7 +62,7 @@ export function encodeTransaction(
 }
 
 /**
- * Returns the longest beginning of `changes` that fits into one transaction, at least one change. For level-triggered
+ * Returns the longest prefix of `changes` that fits into one transaction, at least one change. For level-triggered
  * loops, which find the rest when they run again.
  */
 export function fitTransaction(changes: readonly StoreChange[]): readonly StoreChange[] {
@@ -101,7 +104,7 @@ function loggedChange(change: Change): LoggedChange {
   throw new Error('a change in the raft log holds no object that this version knows');
 }
 
-/** Whether `decodeTransaction` can read the data, and `refusalOf` can check it. */
+/** Whether `decodeTransaction` can read the data, and `findTransactionConflict` can check it. */
 export function isTransaction(data: Uint8Array): boolean {
   try {
     return decodeTransaction(data).changes.every(isSound);
@@ -131,7 +134,10 @@ export function completed({ action, object, isAbridged }: LoggedChange & { objec
   return Object.assign(object, origin);
 }
 
-/** The same for a revision. */
+/**
+ * Returns the revision of a change, with the specification that the log leaves out. Like `expandTask`, must be called
+ * before the change is written.
+ */
 export function completedRevision(
   { action, object }: LoggedChange & { object: ServiceRevision },
   view: StoreView,
@@ -141,9 +147,7 @@ export function completedRevision(
   return Object.assign(object, { spec: must(source, 'the specification of a revision').spec });
 }
 
-/**
- * Whether the task was created from the same values as the stored one. Compares only references, which costs nothing.
- */
+/** Whether the task has the same immutable fields as the stored one. Compares only references, which costs nothing. */
 function hasOriginOf(task: Task, stored: Task): boolean {
   return (
     task.service_id === stored.service_id &&
@@ -170,7 +174,7 @@ const servicesIn = (changes: readonly StoreChange[]): Set<string> =>
 
 /**
  * Leaves out the specification of a revision that is written after its service, since an entry has room for only two
- * large ones. A new revision then has that of the service, and a stored one keeps its own.
+ * large specifications. A new revision then has that of the service, and a stored one keeps its own.
  */
 function abridgedRevision(change: StoreChange, now: string, written: ReadonlySet<string>): ChangeInput | undefined {
   if (change.kind !== 'service_revision' || change.action === 'remove') return undefined;
@@ -193,8 +197,8 @@ function toWire(change: StoreChange, now: string): ChangeInput {
 }
 
 /**
- * Returns a change of a task without what every manager has stored, or undefined if nothing can be left out. `written`:
- * services whose spec the same transaction may change.
+ * Returns a change of a task without what every manager has stored, or undefined if nothing can be left out.
+ * `writtenServiceIds`: services whose spec the same transaction may change.
  */
 function abridged(
   { action, kind, object }: StoreChange,
@@ -215,7 +219,7 @@ function abridged(
   return { action, expected_version: object.version.index, abridged_task: withoutOrigin(object, now) };
 }
 
-/** The fields that describe what a task was created from. */
+/** The fields that describe what a task was created from, and never change. */
 type Origin =
   | 'service_id'
   | 'service_name'

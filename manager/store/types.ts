@@ -8,8 +8,8 @@ export type { Table } from './object-table.js';
 export type { Kind, ObjectOf, StoreView };
 
 /**
- * One wanted write. For `update` and `remove`, `object.version` is the version from which the change was decided. If
- * another one is stored when the log is applied, the whole transaction is refused with OUT_OF_DATE. The store sets
+ * One requested write. For `update` and `remove`, `object.version` is the version from which the change was decided. If
+ * another version is stored when the log is applied, the whole transaction is refused with OUT_OF_DATE. The store sets
  * versions and times.
  */
 export type StoreChange = {
@@ -34,16 +34,22 @@ export interface Commit {
   index: number;
   events: readonly StoreEvent[];
   reset?: boolean;
-  /** Both are missing below MONITORING_LEVEL. */
+  /**
+   * Who wrote the transaction, and when. Like `notes`, it is missing if the cluster's feature level is below
+   * MONITORING_LEVEL.
+   */
   origin?: Origin;
   notes?: readonly TimelineEntry[];
 }
 
-/** What a transaction tells the timeline. It is dropped below MONITORING_LEVEL, and the store does not keep it. */
+/**
+ * What a transaction records for the timeline (the event history). It is dropped below MONITORING_LEVEL, and the store
+ * does not keep it.
+ */
 export interface WriteOptions {
-  /** The user who asks. */
+  /** The user who requested the write. */
   author?: string;
-  /** The name of the leader's loop that decides. */
+  /** The name of the leader's loop that made the write. */
   loop?: string;
   /** Facts that no change shows. They are committed with the changes, and also if there are none. */
   notes?: readonly Note[];
@@ -58,8 +64,8 @@ export interface Store {
    */
   update(decide: (view: StoreView) => readonly StoreChange[], options?: WriteOptions): Promise<void>;
   /**
-   * Calls `listener` after each applied transaction, synchronously and in order. It must not throw, and should only
-   * record what happened.
+   * Calls `listener` after each applied transaction, synchronously and in order. The listener must not throw, and
+   * should only record what happened.
    */
   watch(listener: (commit: Commit) => void): Cancel;
 }
@@ -71,7 +77,7 @@ export interface LeaderLoop {
   stop(): Promise<void>;
 }
 
-/** The result of a transaction, which is the same on every manager. A refused one has changed nothing. */
+/** The result of a transaction, which is the same on every manager. A refused transaction has changed nothing. */
 export type ApplyResult = { applied: true } | { applied: false; refusal: SwarmError };
 
 /**

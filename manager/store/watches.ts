@@ -1,6 +1,6 @@
 import type { EventOf, Kind, StoreEvent } from './types.js';
 
-/** The kinds of objects that somebody watches, each with what to do about a change. */
+/** Handlers for store events, by the kind of object to watch. */
 export type Watches = { readonly [K in Kind]?: (event: EventOf<K>) => void };
 
 export function dispatch(watches: Watches, event: StoreEvent): void {

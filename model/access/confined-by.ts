@@ -1,6 +1,8 @@
 /**
- * Decides whether a service stays confined when an administrator or the leader changes it. It still has the holder's
- * program and mounts then, so only what the administrator adds is allowed.
+ * Decides whether a service stays confined when an administrator or the leader changes it. A service is confined if a
+ * user with the limited role `deploy` has deployed it: nodes then enforce that role's rules on its tasks. After someone
+ * else's change, the service still has that user's program and mounts, so only what the change adds is exempt from the
+ * rules.
  */
 import type { Confinement, Service, ServiceRevision, ServiceSpec } from '../../proto/types.js';
 import { isSameVersion } from '../revision/version.js';
@@ -8,7 +10,10 @@ import { routeKey } from '../route/hosts.js';
 import { forbiddenIn } from './confinement.js';
 import { listVolumeSources } from './volume-owners.js';
 
-/** `restorable`: the service's history, if the change is a rollback. */
+/**
+ * Returns the confinement after the change. Null: the service is not confined. `rollbackRevisions`: the service's
+ * history if the change is a rollback, and otherwise empty.
+ */
 export function confinementAfter(
   stored: Service | undefined,
   next: ServiceSpec,
@@ -25,7 +30,10 @@ export function confinementAfter(
   return allowGainedRoutes({ ...confinement, volumes: extend(confinement.volumes), inherited_volumes }, spec, next);
 }
 
-/** Reservations bind neither an administrator, nor the leader when an update fails. */
+/**
+ * Allows the routes that the change adds, even if a removed stack has reserved them. Such reservations do not apply to
+ * an administrator, or to the leader when it rolls back a failed update.
+ */
 export function allowGainedRoutes(
   confinement: Confinement,
   before: ServiceSpec | undefined,

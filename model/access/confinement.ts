@@ -1,6 +1,8 @@
 /**
- * What the role `deploy` may put into a specification: nothing that reaches a node's host, or another stack. Each field
- * has a rule, so the compiler demands a decision for a new one.
+ * The rules that confine the limited role `deploy` to its own stacks: its specifications may contain nothing that
+ * reaches a node's host or another stack. Every field of a specification has a rule, so the compiler demands a decision
+ * for each new field. A rule returns what is always forbidden, and the resources whose owner the caller must still
+ * check.
  */
 import { shellQuote } from '../../lib/shell-quote.js';
 import { makeVolumePolicy } from '../../proto/blank.js';
@@ -19,25 +21,26 @@ import { secretsOfRoute, type SecretName } from '../route/secrets.js';
 import { localVolumes } from '../service/local-volumes.js';
 import { isCovered } from '../stack/backup.js';
 
+/** The kinds of resources that an administrator can share with a user (`--share KIND:NAME`). */
 export const SHARED_KINDS = ['network', 'secret', 'config', 'volume', 'port', 'host', 'target'] as const;
 
-/** Something that a specification uses. Only the store knows whose it is. */
+/** A resource that a specification refers to. Only the store knows which stack owns the resource. */
 export interface Use {
   kind: Exclude<(typeof SHARED_KINDS)[number], 'host'> | 'service';
   name: string;
-  /** If it is set, it decides which object is meant. */
+  /** If set, the id identifies the object instead of the name. */
   id?: string;
-  /** Of a volume: as the specification writes it, perhaps with a template. */
+  /** For a volume: its source as written in the specification, which may contain a template. */
   source?: string;
-  /** It stands for all names that begin with `name`. */
+  /** The use covers all names that begin with `name`. */
   isPrefix?: boolean;
-  /** It is not enough that the object is shared. */
+  /** The service may modify the resource, so the user must own it. Sharing is not enough. */
   isChanged?: boolean;
-  /** Tasks join the network namespace of this service. */
+  /** The tasks join the network namespace of the named service. */
   isJoined?: boolean;
 }
 
-/** A text says what is never allowed, such as "adds capabilities". */
+/** Either a violation, which is never allowed (a text such as "adds capabilities"), or the use of a resource. */
 export type Finding = string | Use;
 
 type Rule<Value> = (value: Value, spec: ServiceSpec) => readonly Finding[];
@@ -60,7 +63,7 @@ function findings<Message extends object>(rules: Rules<Message>, message: Messag
   return (Object.keys(rules) as (keyof Message)[]).flatMap((key) => rules[key](message[key], spec));
 }
 
-/** The others can write to any socket of the host, or send its files away. */
+/** Other log drivers can write to any socket of the host, or send the host's files elsewhere. */
 const LOG_DRIVERS = ['json-file', 'local', 'journald', 'none'];
 const TMPFS_OPTION = /^(ro|rw|(no)?exec|nosuid|nodev|noatime|(uid|gid|mode|size|nr_inodes)=\w+%?)$/;
 
@@ -88,8 +91,8 @@ const CONTAINER: Rules<ContainerSpec> = {
   shm_size: harmless,
   pull_options: harmless,
   never_pull: harmless,
-  variables: harmless, // no service may name those of another stack
-  project_mounts: harmless, // the files are those of its own stack, and a volume only counts if `mounts` has it
+  variables: harmless, // no service may refer to another stack's variables
+  project_mounts: harmless, // files come from its own stack; volumes are checked in `mounts`
 
   labels: (labels) => ofLabels(labels),
   mounts: (mounts, { name }) => mounts.flatMap((mount) => ofMount(mount, name)),
@@ -123,7 +126,7 @@ const TASK: Rules<TaskSpec> = {
   force_update: harmless,
   ready: harmless,
 
-  // The task gets their ids in a variable, and a runtime for GPUs obeys that.
+  // A task gets the ids of its generic resources in an environment variable, which GPU runtimes act on.
   resources: (resources) =>
     (resources?.reservations?.generic_resources ?? []).flatMap((each) =>
       refusedIf(/gpu/i.test((each.discrete_resource_spec ?? each.named_resource_spec)?.kind ?? ''), 'reserves a GPU'),
@@ -142,7 +145,7 @@ const TASK: Rules<TaskSpec> = {
 
 const SERVICE: Rules<ServiceSpec> = {
   name: harmless,
-  // With it, the service would get the variables, files and names of that stack.
+  // With this label, the service would get the variables, files and names of the stack that the label names.
   labels: (labels) => refusedIf(STANDBY_STACK_LABEL in labels, `has the label ${STANDBY_STACK_LABEL}`),
   mode: harmless,
   update_config: harmless,
@@ -154,12 +157,12 @@ const SERVICE: Rules<ServiceSpec> = {
   auto_update: harmless,
   autoscale: harmless,
   sticky: harmless,
-  quorum: harmless, // a group ends at its stack
+  quorum: harmless, // a quorum group never spans stacks
   canary: harmless,
   keep_logs_off: harmless,
 
-  // Its sets stop and read each volume that they cover, and may delete its backups.
   environment_recipe: harmless,
+  /** A stack backup stops and reads each volume that it covers, and may delete the volume's backups. */
   stack_backup: (policy, spec) =>
     policy
       ? [
@@ -170,7 +173,7 @@ const SERVICE: Rules<ServiceSpec> = {
         ]
       : [],
   task_template: (template, spec) => findings(TASK, template, spec),
-  // Only new routes must keep off the hosts of others, so the store decides on these.
+  // Host names are checked against the store instead, because only new routes must avoid other stacks' hosts.
   routes: (all) => all.flatMap(secretsOfRoute).map(ofSecret),
   endpoint_spec: (endpoint) => endpoint?.ports.flatMap(ofPort) ?? [],
   volumes: (all, { name }) => all.flatMap((policy) => ofPolicy(policy, name)),
@@ -178,14 +181,14 @@ const SERVICE: Rules<ServiceSpec> = {
 
 export const findingsOfService = (spec: ServiceSpec): Finding[] => findings(SERVICE, spec, spec);
 
-/** Returns what is never allowed, whoever owns the objects that the service uses. */
+/** Returns what is never allowed, regardless of who owns the resources that the service uses. */
 export const forbiddenIn = (spec: ServiceSpec): string[] =>
   findingsOfService(spec).filter((finding) => typeof finding === 'string');
 
 export const howToShare = (kind: string, name: string): string =>
   `An administrator can share that in a new certificate, by "swarm access add … --share ${shellQuote(`${kind}:${name}`)}"`;
 
-/** Words the refusal of a volume that has a driver or options on a node, though its mount names none. */
+/** Explains why a volume is refused that has a driver or options on a node, although its mount specifies none. */
 export const withDriver = (subject: string, volume: string, node: string): { why: string; remedy: string } => ({
   why: `${subject} mounts the volume ${volume}, which has a driver or options on its node`,
   remedy: `${howToShare('volume', volume)}, or remove it by "swarm volume rm --force ${shellQuote(`${node}:${volume}`)}"`,
@@ -193,7 +196,10 @@ export const withDriver = (subject: string, volume: string, node: string): { why
 
 const NETWORK_OPTIONS = ['encrypted', 'com.docker.network.driver.mtu'];
 
-/** Every node routes a network's subnet into it, so a chosen one could take the hosts' traffic to any address. */
+/**
+ * Returns what is not allowed in a network. Every node routes a network's subnet into that network, so a user who
+ * chooses the subnet could capture the hosts' traffic to any address.
+ */
 export function faultsOfNetwork({ labels, ingress, ipam, driver_config: driver }: NetworkSpec): string[] {
   const options = Object.keys(driver?.options ?? {}).filter((key) => !NETWORK_OPTIONS.includes(key));
   return [
@@ -204,13 +210,13 @@ export function faultsOfNetwork({ labels, ingress, ipam, driver_config: driver }
   ];
 }
 
-/** Agents take these as notes of their own, such as that a volume is left over and must be removed. */
+/** Forbids reserved labels. Agents trust them as their own markers, e.g. that a leftover volume must be removed. */
 const ofLabels = (labels: Record<string, string>): string[] =>
   Object.keys(labels).flatMap((key) =>
     key.startsWith('com.docker.swarm.') || key === STANDBY_STACK_LABEL ? [`has the label ${key}`] : [],
   );
 
-/** Without a name, the options go to the engine's default driver, which may be any. */
+/** Without a driver name, the options go to the engine's default log driver, which could be any driver. */
 const ofLogOptions = (driver: TaskSpec['log_driver']): Finding[] =>
   Object.keys(driver?.name === '' ? driver.options : {}).flatMap((key) =>
     refusedIf(!['max-size', 'max-file', 'compress', 'tag'].includes(key), `has the option ${key} for its logs`),
@@ -231,7 +237,7 @@ function ofMount({ type, source, volume_options: volume, tmpfs_options: tmpfs }:
   if (unknown.length > 0) return unknown.map((option) => `mounts a tmpfs with the option ${option}`);
   if (type === 'tmpfs' && source === '') return [];
   if (type !== 'volume') return [`mounts ${source} of its node`];
-  // With options, even the local driver mounts any folder of the host.
+  // With options, even the local driver can mount any folder of the host.
   const { name = '', options = {} } = volume?.driver_config ?? {};
   if (isSet(options) || !['', 'local'].includes(name)) return [`mounts the volume ${source} with a driver or options`];
   return [...ofLabels(volume?.labels ?? {}), ...(source === '' ? [] : [ofVolume(source, service)])];
@@ -247,8 +253,8 @@ function ofVolume(source: string, service: string): Finding {
 }
 
 /**
- * A policy may delete the volume's backups, and its commands run in the tasks of the service that it names. The volume's
- * node gets the keys of its target.
+ * A volume policy may delete the volume's backups, and its commands run in the tasks of the service that it names. The
+ * volume's node also gets the keys of the policy's backup target.
  */
 function ofPolicy({ source, backup }: VolumePolicy, service: string): Finding[] {
   const volume = ofVolume(source, service);

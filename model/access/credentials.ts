@@ -1,26 +1,29 @@
-/** All that a client needs to reach a swarm over the network, as one line that fits into a secret of a pipeline. */
+/**
+ * Everything that a client needs to reach a swarm over the network. It is encoded as one line, which fits into a secret
+ * of a CI pipeline.
+ */
 import { brotliCompressSync, brotliDecompressSync } from 'node:zlib';
 import { swarmError } from '../../lib/errors.js';
 
 export interface Credentials {
-  /** The root that the managers' certificates come from, PEM. */
+  /** The root CA of the managers' certificates, in PEM. */
   ca: string;
   cert: string;
   key: string;
-  /** "tcp://10.0.0.1:2376": where managers served the API when the certificate was issued. */
+  /** Where managers served the API when the certificate was issued, e.g. "tcp://10.0.0.1:2376". */
   hosts: string[];
 }
 
 const PREFIX = 'SWMCRT-1-';
 const BYTES_MAX = 64 * 1024;
 
-/** Has only characters that GitLab can mask in the log of a job. */
+/** The result contains only characters that GitLab can mask in a job's log. */
 export const encodeCredentials = ({ ca, cert, key, hosts }: Credentials): string =>
   PREFIX + brotliCompressSync(JSON.stringify({ ca, cert, key, hosts })).toString('base64url');
 
 export const isCredentialsLine = (text: string): boolean => text.startsWith(PREFIX);
 
-/** Ignores spaces and line breaks, which copying adds. `source` is for the error. Throws CREDENTIALS_INVALID. */
+/** Ignores the whitespace that copy and paste adds. `source` names the origin in errors. Throws CREDENTIALS_INVALID. */
 export function decodeCredentials(text: string, source: string): Credentials {
   const line = text.replace(/\s+/g, '');
   if (!isCredentialsLine(line))

@@ -1,4 +1,7 @@
-/** The rules of grants: what they may be for, and when they end. */
+/**
+ * Validation and expiry of grants. A grant gives the holder of one credential (a client certificate, a sign-in link or
+ * a web UI sign-in) access to the swarm under a name and a role, for a limited time.
+ */
 import { createHash } from 'node:crypto';
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
@@ -14,14 +17,14 @@ interface View {
   grants: { values(): Iterable<Grant> };
 }
 
-/** Credentials are looked up by their hashes, so neither a stored value nor the time of a comparison reveals one. */
+/** Credentials are looked up by hash, so that neither the store nor the timing of a comparison reveals them. */
 export const hashOf = (credential: string | Uint8Array): string =>
   createHash('sha256').update(credential).digest('hex');
 
 const invalid = (field: string, value: string, expected: string): Error =>
   swarmError('INVALID_FIELD', { field, value: value.slice(0, 100), expected });
 
-/** Checks the name of a person or a machine that gets access. Throws INVALID_FIELD. */
+/** Validates the name of the person or machine that gets access. Throws INVALID_FIELD. */
 export function checkHolder(name: string): void {
   if (!/^[\w@.-]{1,64}$/.test(name)) throw invalid('name', name, 'up to 64 letters, digits and any of @ . _ -');
 }
@@ -31,7 +34,7 @@ const SHARED = new RegExp(
   String.raw`^((${SHARED_KINDS.filter((kind) => kind !== 'port').join('|')}):\w[\w.-]{0,254}|host:\*\.[\w.-]{1,251}|port:[1-9]\d{0,4})$`,
 );
 
-/** Throws INVALID_FIELD, USAGE, LIMIT_REACHED. */
+/** Validates a grant's role, stacks and shared resources. Throws INVALID_FIELD, USAGE or LIMIT_REACHED. */
 export function checkRights({ role, stacks, shared }: Pick<Grant, 'role' | 'stacks' | 'shared'>): void {
   if (!ROLES.includes(roleOf(role))) throw invalid('--role', String(role), ROLES.join(', '));
   if (role === 'deploy' && stacks.length === 0)
@@ -52,13 +55,20 @@ export function checkRights({ role, stacks, shared }: Pick<Grant, 'role' | 'stac
       throw invalid('--share', each, `KIND:NAME, such as network:proxy. The kinds are ${SHARED_KINDS.join(', ')}`);
 }
 
-/** See Grant.epoch. */
+/**
+ * Returns the cluster's current epoch for a kind of credential. Grants of another epoch are invalid. Certificates end
+ * when the API's root CA changes. Other grants end when the cluster is recovered, since the recovered state may lack
+ * revocations.
+ */
 export function epochIn(view: View, credential: Grant['credential']): string {
   const { recovered_at = '', api_ca } = view.cluster() ?? {};
   return credential === 'certificate' ? hashOf(api_ca?.certificate ?? '') : recovered_at;
 }
 
-/** Returns 0 for a grant that has ended. Each manager judges by its own clock, since the removal needs a majority. */
+/**
+ * Returns 0 for a grant that has expired, or is from another epoch. Each manager checks by its own clock, because
+ * removing the grant from the store needs a quorum.
+ */
 export const timeLeft = (view: View, grant: Grant, now: Millis): Millis =>
   grant.epoch === epochIn(view, grant.credential) ? Math.max(0, parseTime(grant.until) - now) : 0;
 

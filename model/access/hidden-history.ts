@@ -1,14 +1,18 @@
 /**
- * Hides the values in the earlier versions of services, and still shows which of them differ. The value that a service
- * has now is `(hidden)`, as in all other answers. Any other is `(hidden 1)`, `(hidden 2)` and so on, in the order in
- * which they appear in their place. A number is not computed from its value, so it confirms no guess.
+ * Hides sensitive values in the earlier versions of services, but still shows which values differ. The service's
+ * current value becomes `(hidden)`, as in all other responses. Other values of the same field become `(hidden 1)`,
+ * `(hidden 2)` and so on, in order of appearance. The number is not derived from the value, so it cannot confirm a
+ * guess.
  */
 import type { ServiceSpec } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 import { hiddenSpec, type Hide } from './hiding.js';
 import { HIDDEN } from './open-keys.js';
 
-/** Returns a function for all versions in one answer. `present`: the specification of the service with this name. */
+/**
+ * Returns a function to apply to every specification in one response. `findCurrentSpec` looks up a service's current
+ * specification by name.
+ */
 export function historyHider(present: (name: string) => ServiceSpec | undefined): (spec: ServiceSpec) => ServiceSpec {
   const services = new Map<string, Numbering>();
   return (spec) => {
@@ -19,10 +23,13 @@ export function historyHider(present: (name: string) => ServiceSpec | undefined)
   };
 }
 
-/** Whoever may deploy one stack must not try values there against those that the service had in another. */
+/**
+ * Includes the stack: a user who may deploy one stack must not be able to test guesses against the values that a
+ * service of the same name had in another stack.
+ */
 const identityOf = ({ name, labels }: ServiceSpec): string => JSON.stringify([name, labels[STACK_LABEL]]);
 
-/** The values of one service. */
+/** Numbers the distinct values of each field of one service. Both maps are keyed by the field's path. */
 class Numbering {
   readonly #present = new Map<string, string>();
   readonly #others = new Map<string, string[]>();
@@ -45,7 +52,7 @@ class Numbering {
   }
 }
 
-/** A variable may occur twice, and then has two places. */
+/** Prefixes each path with a count, because an environment variable may occur twice. */
 function byPlace(spec: ServiceSpec, hide: Hide): ServiceSpec {
   const counts = new Map<string, number>();
   return hiddenSpec(spec, (place, value) => {

@@ -1,7 +1,10 @@
-/** Only `admin` sees where backups are stored. Errors quote that address, and reach volumes, alerts and the timeline. */
+/**
+ * Hides the addresses of backup targets, which only the role `admin` may see. Error messages quote these addresses, and
+ * end up in volume statuses, alerts and the timeline.
+ */
 import type { BackupTarget } from '../../proto/types.js';
 
-/** Returns the answer with the name of each target in place of its address, in all its texts. */
+/** Returns the response with each target's address replaced by the target's name, in all strings. */
 export function withoutAddresses<Answer>(answer: Answer, targets: Iterable<BackupTarget>): Answer {
   const names = [...targets]
     .sort((a, b) => b.spec.address.length - a.spec.address.length)
@@ -10,7 +13,7 @@ export function withoutAddresses<Answer>(answer: Answer, targets: Iterable<Backu
   return names.length === 0 ? answer : (mapTexts(answer, hide) as Answer);
 }
 
-/** restic also prints an address without its kind. A folder such as /data must not match within another path. */
+/** restic also prints addresses without "s3:" or "sftp:". A folder such as /data must not match inside another path. */
 function patternOf(address: string): RegExp {
   const place = address.replace(/^(s3|sftp):|\/+$/gi, '').replace(/[$()*+.?[\\\]^{|}]/g, '\\$&');
   return new RegExp(`(?<![\\w.-])(s3:|sftp:)?${place}(?![\\w-])`, 'gi');

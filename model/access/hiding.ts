@@ -1,6 +1,6 @@
 /**
- * Hides the values that people put passwords into: variables, commands, labels, the options of drivers, and the data of
- * configs. Their keys stay. The roles `view` and `deploy` see them only in their own stacks.
+ * Hides the values in which people put passwords: environment variables, commands, labels, driver options, and the data
+ * of configs. Keys stay visible. Users with the roles `view` and `deploy` see these values only in their own stacks.
  */
 import type {
   BackupPolicy,
@@ -22,11 +22,11 @@ import { HIDDEN } from './open-keys.js';
 
 type Texts = Record<string, string>;
 
-/** Lists and filters rely on these. */
+/** Labels that are never hidden, because lists and filters rely on them. */
 const OPEN_LABELS: readonly string[] = [STACK_LABEL, STACK_IMAGE_LABEL, PRE_DEPLOY_LABEL];
 export const isOpenLabel = (key: string): boolean => OPEN_LABELS.includes(key);
 
-/** Returns what stands for a value. `place` tells it from the other values of its object. */
+/** Returns the placeholder for a value. `path` identifies the value within its object. */
 export type Hide = (place: string, value: string) => string;
 
 const plainly: Hide = () => HIDDEN;
@@ -38,7 +38,7 @@ const within =
 export const hiddenValues = (texts: Texts, hide = plainly): Texts =>
   Object.fromEntries(Object.entries(texts).map(([key, value]) => [key, isOpenLabel(key) ? value : hide(key, value)]));
 
-/** Each of these hides one field of a message. */
+/** Returns functions that each hide one kind of field: a map of strings, a command, or a driver's options. */
 function fieldsBy(hide: Hide) {
   const values = (place: string, texts: Texts): Texts => hiddenValues(texts, within(hide, place));
   return {
@@ -65,7 +65,7 @@ function hiddenContainer(spec: ContainerSpec, hide: Hide): ContainerSpec {
       variable.replace(/^([^=]*)=(.*)/s, (_, name: string, value: string) => `${name}=${hide(`env.${name}`, value)}`),
     ),
     healthcheck: check && { ...check, test: [...check.test.slice(0, 1), ...words('test', check.test.slice(1))] },
-    // A digest would confirm the guess of a short file.
+    // The digest of a short file would confirm a guess of its content.
     project_mounts: spec.project_mounts.map((one) => ({
       ...one,
       digest: one.digest && hide(`files.${one.path}`, one.digest),
@@ -141,7 +141,7 @@ export const hiddenPayload = <Payload extends Secret | Config>(payload: Payload)
   spec: { ...payload.spec, labels: hiddenValues(payload.spec.labels), data: Buffer.alloc(0) },
 });
 
-/** An overlay's options are only those of a short list, and none is secret. */
+/** The options of an overlay network stay visible: only a few are supported, and none of them is secret. */
 export const hiddenNetwork = (network: Network): Network => ({
   ...network,
   spec: { ...network.spec, labels: hiddenValues(network.spec.labels) },

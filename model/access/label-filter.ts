@@ -1,13 +1,16 @@
-/** A filter by the value of a label would confirm a guess. So it is applied to the labels as the holder sees them. */
+/**
+ * Splits list filters for users from whom label values are hidden. A filter by a label's value would confirm a guess of
+ * that value, so such filters are applied only after the values have been hidden.
+ */
 import { hasLabel } from '../labels.js';
 import { isOpenLabel } from './hiding.js';
 
 type Filters = Record<string, { values: string[] }>;
 
 interface SplitFilters {
-  /** Those that may be applied to the true objects. */
+  /** The filters that may safely be applied to the stored objects. */
   open: Filters;
-  /** Applies the rest, to the labels of an object whose values are hidden. */
+  /** Applies the remaining filters. `labels`: those of an object whose values are already hidden. */
   fits: (labels: Record<string, string>) => boolean;
 }
 

@@ -1,17 +1,21 @@
-/** Hides the same values as hiding.ts, where a specification is told as keys with values. */
+/**
+ * Hides sensitive values in diffs and timeline entries, where a specification appears as the keys of a stack file with
+ * their values. hiding.ts hides the same values in whole objects.
+ */
 import type { TimelineEntry } from '../../proto/gen/swarm/v1/TimelineEntry.js';
 import type { Role } from '../../proto/rpc/caller.js';
 
-/** Stands for a value. No true value looks like this, since one with brackets gets quotes. */
+/** The placeholder for a hidden value. No real value looks like this, because values with brackets are quoted. */
 export const HIDDEN = '(hidden)';
 
 /**
- * The keys of model/words whose values everybody may see. `*` is one name. All other keys are hidden, so a new one is
- * too. Variables, commands, labels, and the options of drivers are missing on purpose: people put passwords there.
+ * The stack file keys (see model/words) whose values every role may see. `*` matches one name. All other keys are
+ * hidden, including any that is added later. Environment variables, commands, labels and driver options are left out on
+ * purpose: people put passwords there.
  */
 // prettier-ignore
 const OPEN_KEYS = [
-  // Of a container
+  // Container settings
   'image', 'platform', 'pull_policy', 'hostname', 'domainname', 'working_dir', 'user', 'group_add', 'tty', 'stdin_open',
   'read_only', 'init', 'stop_signal', 'stop_grace_period', 'extra_hosts', 'dns', 'dns_search', 'dns_opt', 'sysctls.*',
   'cap_add', 'cap_drop', 'privileged', 'security_opt.(no-new-privileges|seccomp|apparmor)', 'ulimits.*.(soft|hard)',
@@ -19,7 +23,7 @@ const OPEN_KEYS = [
   'oom_score_adj', 'memswap_limit', 'mem_swappiness', 'logging.driver', 'forced restarts',
   'healthcheck.(interval|timeout|retries|start_period|start_interval)',
   'x-ready.(port|interval|timeout|retries|start_period)',
-  // What it is connected to
+  // Ports, networks, dependencies, secrets and volumes
   'ports', 'network_mode', 'networks', 'networks.*.aliases', 'depends_on.*', 'depends_on.*.required',
   '(secrets|configs|stored).*', '(secrets|configs).*.(uid|gid|mode)',
   'volumes.*', 'volumes.*.(source|type|read_only|consistency|x-on-loss|x-shared|x-standby)', 'volumes.*.(bind|tmpfs).*',
@@ -27,20 +31,20 @@ const OPEN_KEYS = [
   'volumes.*.x-backup.(to|schedule|test_schedule|method|service|max_pause|max_log_size|timeout)', 'volumes.*.x-backup.keep.*',
   'volumes.*.x-backup.(same_dump|load_offline)',
   'x-backup.(to|schedule|test_schedule|max_pause|timeout|excluded)', 'x-backup.keep.*',
-  // How it is deployed
+  // Deployment settings
   'deploy.(mode|replicas|max_concurrent|endpoint_mode|x-rebalance|x-schedule|x-auto-update|x-sticky|x-quorum|x-keep-logs)',
   'deploy.(placement|restart_policy|update_config|rollback_config|x-autoscale|x-canary|x-route).*',
   'deploy.resources.(limits|reservations).(cpus|memory|pids|generic_resources)',
-  // Of a network
+  // Network settings
   'driver', 'internal', 'attachable', 'ingress', 'enable_ipv6', 'ipam.driver',
-  // Of a node, a backup target and the cluster
+  // Settings of nodes, backup targets and the cluster
   'name', 'version', 'engine_version', 'region', 'managers_schedule', 'managers_keep.*',
   'defaults',
   'task_history_limit', 'dispatcher_heartbeat', 'alert_delay', 'cert_expiry', 'autolock', 'on_loss', 'feature_level',
   'proxy_image', 'proxy_trusted', 'acme_profile', 'keep_logs', 'keep_logs_size', 'keep_logs_off',
 ];
 
-/** The two ways in which `keyOf` writes a name. */
+/** The two forms of a name within a key: `.name` and `[name]`. */
 const NAME = String.raw`(\.[\w-]+|\[[^\]]*\])`;
 const OPEN = new RegExp(
   `^(${OPEN_KEYS.map((key) => key.replace(/\.\*?/g, (part) => (part === '.' ? '\\.' : NAME))).join('|')})$`,
@@ -48,14 +52,14 @@ const OPEN = new RegExp(
 
 export const maySee = (role: Role, key: string): boolean => role === 'admin' || OPEN.test(key);
 
-/** A difference of model/words, or of an entry of the timeline. */
+/** One changed key in a diff of specifications, or in a timeline entry. */
 export interface OldAndNew {
   key: string;
   old?: string | null;
   new?: string | null;
 }
 
-/** The keys stay, and so does the fact that a side is not set. */
+/** Hides the values that the role may not see. The keys stay visible, and so does whether a side is unset. */
 export function differencesFor<Difference extends OldAndNew>(role: Role, all: readonly Difference[]): Difference[] {
   return all.map((one) =>
     maySee(role, one.key)
@@ -68,7 +72,7 @@ export function differencesFor<Difference extends OldAndNew>(role: Role, all: re
   );
 }
 
-/** Call it before `sentenceOf`, which quotes the command that somebody has run in a task. */
+/** Call this before the entry is formatted: the formatted text quotes the command that a user has run in a task. */
 export function hiddenEntry<Entry extends TimelineEntry>(entry: Entry): Entry {
   const facts = Object.fromEntries(Object.entries(entry.facts).filter(([key]) => key !== 'command'));
   return { ...entry, facts, event: null, differences: differencesFor('view', entry.differences) };

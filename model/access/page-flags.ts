@@ -1,4 +1,4 @@
-/** The flags with which swarmd serves the page. `swarm init`, `join` and `restore` check them and pass them on. */
+/** The flags that make swarmd serve the web UI. `swarm init`, `join` and `restore` validate them and pass them on. */
 import { isIP } from 'node:net';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { parseListenAddr, parseNames, type HostPort } from '../../proto/rpc/address.js';
@@ -8,7 +8,7 @@ const USUAL_PORT = 2443;
 const HTTPS_PORT = 443;
 export const USUAL_PAGE_FLAG = `--ui 0.0.0.0:${USUAL_PORT}`;
 
-/** By the names that commander gives them. */
+/** Keyed by the option names of the commander package. `says` is the help text. */
 export const PAGE_FLAGS = {
   ui: {
     flag: '--ui',
@@ -41,21 +41,22 @@ export interface Subnet {
 }
 
 export interface PageSettings {
+  /** The listen address. */
   at: HostPort;
-  /** Besides the host's own. */
+  /** The names that browsers use, in addition to the host's own names. */
   names: readonly string[];
-  /** Who provides TLS. */
+  /** Where TLS comes from: a certificate of the swarm's root CA, the user's files, or a reverse proxy. */
   tls: { by: 'swarm' } | { by: 'files'; cert: string; key: string } | { by: 'proxy'; subnets: readonly Subnet[] };
 }
 
-/** Returns the flags that are given, with their values. */
+/** Returns the flags that are set, with their values. */
 export const givenPageFlags = (flags: PageFlags): [flag: string, value: string][] =>
   Object.entries(PAGE_FLAGS).flatMap(([key, { flag }]) => {
     const value = flags[key as keyof PageFlags];
     return value === undefined ? [] : [[flag, value]];
   });
 
-/** Returns undefined if the page is not served. Throws INVALID_FIELD. */
+/** Returns undefined if the web UI is not served. Throws INVALID_FIELD. */
 export function pageSettingsOf(flags: PageFlags): PageSettings | undefined {
   const { ui, uiName } = flags;
   if (ui !== undefined) {
@@ -67,7 +68,7 @@ export function pageSettingsOf(flags: PageFlags): PageSettings | undefined {
   return undefined;
 }
 
-/** Returns where browsers reach the page. A host of "" stands for the address that the manager advertises. */
+/** Returns the address at which browsers reach the web UI. A host of "" means the manager's advertised address. */
 export function publicAddress({ at, names: [name], tls }: PageSettings): HostPort {
   return { host: name ?? (isEveryAddress(at.host) ? '' : at.host), port: tls.by === 'proxy' ? HTTPS_PORT : at.port };
 }

@@ -1,6 +1,6 @@
 /**
- * Keeps what looks like a password out of text for people, which ends up in CI logs and on shared screens. It goes by
- * names and patterns, so it guards against accidents. hiding.ts is what keeps values from a role.
+ * Masks what looks like a password in text for people, which ends up in CI logs and on shared screens. The masking
+ * relies on names and patterns, so it only guards against accidents. Access control by role is in hiding.ts.
  */
 import type { ServiceSpec } from '../../proto/types.js';
 import type { TimelineEntry } from '../timeline/types.js';
@@ -21,13 +21,13 @@ const VALUE = /\\"(?:(?!\\").)*\\"|"(?:[^"\\]|\\.)*"|'[^']*'|(?:(?!, |\]$)[^\s"'
 /** What comes before a value: `NAME=`, `"name": `, `--name `, or SQL's `PASSWORD '`. */
 const NAMED =
   /(?<![\w.-])(?:([\w.-]+)(?:=|\\?": ?|: (?:Bearer |Basic )?)|(--[\w-]+),? +(?!-)|(password|identified by) +(?=\\?['"]))/gi;
-/** Also Go's `user:password@tcp(host)`, and a token in the place of a user. */
+/** A password in a URL. Also matches Go's `user:password@tcp(host)`, and a token in place of the user name. */
 const IN_URL =
   /(:\/\/[^\s:/$]{0,200}(?:\$\{[^}]{0,500}\})?:|^"?\w+:(?=\S{1,500}@tcp\()|https?:\/\/(?=[\w-]+@))([^\s"]{1,500})(?=@)/g;
-/** Whoever has the path of a webhook can post to it: those of Slack, Discord, Teams, Mattermost and Telegram. */
+/** Anyone who knows a webhook's path can post to it. Matches Slack, Discord, Teams, Mattermost and Telegram. */
 const OF_WEBHOOK =
   /(https?:\/\/(?:hooks\.[\w.-]{1,200}\/|[\w.:-]{1,200}\/(?:api\/(?:v\d+\/)?)?(?:web)?hook(?:s|b2)?\/|api\.telegram\.org\/bot))((?:(?!, |\]$)[^\s"'\\])+)/gi;
-/** The short flags of the usual clients. */
+/** The password flags of common clients: `mysql -p`, `redis-cli -a` and `curl -u`. */
 const OF_CLIENT =
   /((?<![\w-])(?:(?:mysql|mariadb)[\w-]{0,20}(?![\w-]).{0,200}? "?-p|(?:redis|valkey)-cli\b.{0,200}? -a,? |curl\b.{0,200}? (?:-u|--user),? ))((?:(?!, |\]$)\S)+)/g;
 
@@ -46,7 +46,7 @@ export function withoutPasswords(whole: string): string {
   return shown + text.slice(from);
 }
 
-/** `key`: as in model/words, or the name of a variable or label. */
+/** Masks a value, or the passwords within it. `key`: a stack file key, or the name of a variable or label. */
 export function maskedValue(key: string, value: string): string {
   if (maySee('view', key)) return value;
   const name = /\[([^\]]*)\]$/.exec(key)?.[1] ?? key.replace(/^volumes\[[^\]]*\]/, '');

@@ -1,17 +1,19 @@
-/** Who may use the page. A link's token works once, and is exchanged for a token that the browser keeps. */
+/**
+ * Sign-ins to the web UI. The token in a sign-in link works once, and is exchanged for a token that the browser keeps.
+ */
 import type { Cancel } from '../../lib/clock.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import type { Random } from '../../lib/random.js';
 import type { Holder } from '../../proto/rpc/caller.js';
 
 export interface SignIns {
-  /** Returns the token for the browser. Throws SIGN_IN_REFUSED. */
+  /** Exchanges a link's token for the browser's token. Throws SIGN_IN_REFUSED. */
   redeem(linkToken: string): Promise<string>;
-  /** Throws SIGN_IN_REFUSED. */
+  /** Returns the user who is signed in with this token. Throws SIGN_IN_REFUSED. */
   find(token: string): Promise<Holder>;
-  /** Signs its user out. */
+  /** Signs the user out. */
   end(id: string): Promise<void>;
-  /** Calls `listener` once when the sign-in is over, for whatever reason. That may be at once. */
+  /** Calls `listener` once when the sign-in ends for any reason, or immediately if it has already ended. */
   onEnd(id: string, listener: () => void): Cancel;
 }
 

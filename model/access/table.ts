@@ -1,14 +1,14 @@
 /**
- * The least role for each call. The command, the Docker API and the page all end in these calls.
+ * The minimum role for each API call. The CLI, the Docker API and the web UI all go through these calls.
  *
- * A role below `admin` gets answers without the values that people put passwords into (hiding.ts). `deploy` reaches
- * only its own stacks, and only while their services cannot reach beyond them (confinement.ts).
+ * Responses to roles below `admin` hide the values in which people put passwords (hiding.ts). The role `deploy` can
+ * change only its own stacks, and only while their services cannot reach beyond these stacks (confinement.ts).
  */
 import type { LocalNodeHandlers } from '../../proto/gen/swarm/v1/LocalNode.js';
 import type { Role } from '../../proto/rpc/caller.js';
 import type { ClusterMethod } from '../cluster-api.js';
 
-/** The calls of the cluster. */
+/** The methods of the cluster API. */
 export const CLUSTER_CALLS = {
   getCluster: 'view',
   updateCluster: 'admin',
@@ -130,7 +130,7 @@ export const CLUSTER_CALLS = {
   measureVolumes: 'view',
   listAnonymousVolumes: 'view',
   findImageVolumes: 'deploy',
-  findComposeProjects: 'admin', // it shows the hosts' other containers, and their folders
+  findComposeProjects: 'admin', // shows the hosts' other containers and their folders
   useVolume: 'admin',
   promoteStandby: 'admin',
   noteVolumeCopy: 'admin',
@@ -146,15 +146,15 @@ export const CLUSTER_CALLS = {
   getUsage: 'view',
 } as const satisfies Record<ClusterMethod, Role>;
 
-/** The calls whose least role is one of these. */
+/** The methods whose minimum role is one of `MinRole`. */
 export type CallsOf<Least extends Role> = {
   [Name in ClusterMethod]: (typeof CLUSTER_CALLS)[Name] extends Least ? Name : never;
 }[ClusterMethod];
 
-/** The generated type also allows any other key. */
+/** Drops the index signature of the generated type, which allows any key. */
 type NodeMethod = keyof { [Name in keyof LocalNodeHandlers as string extends Name ? never : Name]: true };
 
-/** The calls about the host that answers. */
+/** The calls that concern the local node. */
 export const NODE_CALLS: Readonly<Record<NodeMethod, Role>> = {
   GetStatus: 'view',
   Init: 'admin',
@@ -167,8 +167,8 @@ export const NODE_CALLS: Readonly<Record<NodeMethod, Role>> = {
 
 /**
  * The requests of the Docker API. All others need `admin`: whoever may use an engine is root on its host. `{task}` is
- * the container of a task, and `{exec}` a command in one. A request about the cluster also needs the role of the call
- * that answers it.
+ * the container of a task, and `{exec}` a command that runs in such a container. A request about the cluster also needs
+ * the role of the cluster method that serves it.
  */
 export const DOCKER_REQUESTS = {
   'GET /_ping': 'view',

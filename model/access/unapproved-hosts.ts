@@ -1,8 +1,12 @@
-/** Which hosts of a service's routes only the role `deploy` has asked for. They get no DNS records. */
+/**
+ * Tracks which host names of a service's routes are unapproved: only a user with the limited role `deploy` has asked
+ * for them, and no administrator. Unapproved hosts get no DNS records.
+ */
 import type { Service, ServiceSpec } from '../../proto/types.js';
 
 const hostsOf = ({ routes }: ServiceSpec): string[] => [...new Set(routes.map(({ host }) => host))];
 
+/** A service has a `confinement` if the role `deploy` has deployed it. Then none of its hosts is approved. */
 const unapprovedHosts = ({ spec, confinement, unapproved_hosts }: Service): string[] =>
   confinement ? hostsOf(spec) : unapproved_hosts;
 
@@ -12,8 +16,8 @@ export function approvedHosts(service: Service): string[] {
 }
 
 /**
- * Returns `Service.unapproved_hosts` after a change. An administrator's deploy approves all hosts of its file, an update
- * those that it adds, and a rollback none.
+ * Returns `Service.unapproved_hosts` after a change. An administrator's deploy approves all hosts in the stack file, an
+ * update approves the hosts that it adds, and a rollback approves none.
  */
 export function unapprovedAfter(stored: Service, next: Service, change: 'deploy' | 'update' | 'rollback'): string[] {
   if (next.confinement || change === 'deploy') return [];

@@ -1,4 +1,8 @@
-/** A volume belongs to the stack that has created it. Managers and nodes share these rules. Pure. */
+/**
+ * The ownership of volumes: a volume belongs to the stack that created it. A confined service (one that a user with the
+ * limited role `deploy` has deployed) must not mount another stack's volume without permission. Managers and nodes
+ * share these rules.
+ */
 import { coversStack } from '../../lib/stack-patterns.js';
 import type { Confinement, Service, ServiceSpec } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
@@ -6,16 +10,19 @@ import { howToShare } from './confinement.js';
 
 export interface MountedVolume {
   name: string;
-  /** As the specification writes it, perhaps with a template. */
+  /** As written in the specification, so it may contain a template. */
   source: string;
-  /** The stack that has created it. "": none is known. */
+  /** The stack that created the volume, or "" if unknown. */
   creator: string;
 }
 
-/** Names the stack of data that was set aside. With the stack's own label, it would count as one of its volumes. */
+/**
+ * Names the stack on a volume whose data was set aside. With the normal stack label, the volume would count as one of
+ * the stack's volumes.
+ */
 export const ASIDE_STACK_LABEL = 'com.docker.swarm.set-aside-from-stack';
 
-/** Returns the stack in the labels of an engine's volume, or "". */
+/** Returns the stack that created a volume, from the volume's labels in the engine, or "". */
 export const readCreator = (labels: Record<string, string> | null | undefined): string =>
   labels?.[STACK_LABEL] ?? labels?.[ASIDE_STACK_LABEL] ?? '';
 
@@ -23,8 +30,8 @@ export const listVolumeSources = ({ task_template }: ServiceSpec): string[] =>
   task_template.container_spec.mounts.flatMap(({ type, source }) => (type === 'volume' && source ? source : []));
 
 /**
- * Returns the sources that the service keeps, whoever has created their volumes: an administrator has mounted them, or
- * a holder before feature level 21.
+ * Returns the volume sources that the service may keep, whichever stack created them: an administrator has mounted
+ * them, or a user with the role `deploy` did before feature level 21.
  */
 export function listInheritedVolumes(stored: Service | undefined): string[] {
   if (!stored) return [];
@@ -32,14 +39,17 @@ export function listInheritedVolumes(stored: Service | undefined): string[] {
   return confinement?.stacks.length ? confinement.inherited_volumes : [...new Set(listVolumeSources(spec))];
 }
 
-/** Whether the volume is of a stack that is not the service's, nor its holder's, and nobody has allowed it. */
+/**
+ * Whether the volume belongs neither to the service's stack nor to a stack of the user who deployed the service, and no
+ * administrator has allowed it.
+ */
 export function isForeignVolume(
   { name, source, creator }: MountedVolume,
   confinement: Confinement | null,
   serviceLabels: Record<string, string>,
 ): boolean {
   if (!confinement?.stacks.length || creator === '') return false;
-  // The copy that a restore makes of a stack has the confinements of the original.
+  // A stack that is restored as a copy keeps the confinements of the original, so they may not list its name.
   if (creator === serviceLabels[STACK_LABEL] || coversStack(confinement.stacks, creator)) return false;
   return ![...confinement.volumes, ...confinement.inherited_volumes].some((each) => each === name || each === source);
 }
@@ -56,7 +66,10 @@ export const explainForeignVolume = (
 export const isNamedAfter = (volume: string, stack: string | undefined): stack is string =>
   Boolean(stack) && volume.startsWith(`${stack}_`);
 
-/** Returns the labels for a copy of a volume. Under a name of another stack, the copy is meant for that one. */
+/**
+ * Returns the labels for a copy of a volume. If the copy's name lacks the prefix of the creating stack, the copy is
+ * meant for another stack, and loses the stack labels.
+ */
 export function relabelCopy(labels: Record<string, string>, from: string, to: string): Record<string, string> {
   const { [STACK_LABEL]: _stack, [ASIDE_STACK_LABEL]: _aside, ...others } = labels;
   return from === to || isNamedAfter(to, readCreator(labels)) ? labels : others;

@@ -1,4 +1,4 @@
-/** Says what a service waits for while none of its tasks has an error. */
+/** Describes what a service is waiting for when none of its tasks has an error. The text is shown as progress. */
 import type { Service, Task } from '../../proto/types.js';
 import { nodeName } from '../node/name.js';
 import { isJob } from '../service/mode.js';

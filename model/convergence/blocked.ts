@@ -1,6 +1,6 @@
 /**
- * Finds services that wait for others (depends_on) without success: those have failed or wait for a promotion, and
- * nothing will start them by itself.
+ * Ends waits that cannot succeed. Finds services that crash repeatedly, and services whose dependencies (depends_on)
+ * have failed, are stopped or wait for a canary promotion, so that nothing will start them automatically.
  */
 import { shellQuote } from '../../lib/shell-quote.js';
 import { isWanted } from '../task/state.js';
@@ -14,8 +14,8 @@ import { wayBack } from './paused.js';
 const BLOCKS = { failed: 'which has failed', awaits_promotion: 'which waits for a promotion' } as const;
 
 /**
- * Returns the verdicts on `serviceIds`, in their order. Services that wait for one in this phase, directly or through
- * others, get the phase too.
+ * Returns the verdicts for `serviceIds`, in the same order. A service that depends, directly or transitively, on a
+ * service in `phase` gets that phase too.
  */
 function passOn(
   phase: keyof typeof BLOCKS,
@@ -52,7 +52,7 @@ const failBlocked = (seen: Observed, serviceIds: readonly string[], verdicts: re
     passOn('failed', seen, serviceIds, failBehindStopped(seen, serviceIds, verdicts)),
   );
 
-/** Fails the services that wait for a stopped one, since only a user can end that wait. */
+/** Fails the services that wait for a stopped service, since only a user can end that wait. */
 function failBehindStopped(seen: Observed, serviceIds: readonly string[], verdicts: readonly Verdict[]): Verdict[] {
   const stopped = new Set([...seen.services.values()].filter(({ stopped }) => stopped).map(({ spec }) => spec.name));
   return verdicts.map((verdict, i) => {
@@ -66,10 +66,10 @@ function failBehindStopped(seen: Observed, serviceIds: readonly string[], verdic
 }
 
 /**
- * A service whose tasks fail repeatedly has failed once there is nothing else to wait for. As long as another service
- * is still starting, it may be what the tasks need. The user may just have removed the cause, so a new attempt must
- * have failed since the command began to wait. The next one comes within a minute. A service that lacks a path of
- * the host fails at the same point, since another one may create that.
+ * Fails the services that are in a crash loop, but only once there is nothing else to wait for: a service that is still
+ * starting may be what the crashing tasks need. The user may just have removed the cause, so a new attempt must have
+ * failed since the wait began. The next attempt comes within a minute. A service that lacks a host path fails at the
+ * same point, since another service may create the path.
  */
 export function failLooping(seen: Observed, serviceIds: readonly string[], verdicts: readonly Verdict[]): Verdict[] {
   const given = verdicts.map((verdict, i): Verdict => {
@@ -103,7 +103,7 @@ export function failLooping(seen: Observed, serviceIds: readonly string[], verdi
   return judged.some(({ phase }) => phase === 'waiting') ? failBlocked(seen, serviceIds, verdicts) : judged;
 }
 
-/** Returns the services that the new tasks or the update of this one wait for, according to the managers. */
+/** Returns the names of the services that this service's new tasks or update wait for, according to the managers. */
 function waitedFor(seen: Observed, { id, spec, update_status }: Service): string[] {
   const tasks = [...(seen.tasks.get(id)?.values() ?? [])].filter(isWanted);
   const statuses = [...tasks.map(({ status }) => status).filter(({ state }) => state === 'new'), update_status];
@@ -111,6 +111,6 @@ function waitedFor(seen: Observed, { id, spec, update_status }: Service): string
   const direct = spec.depends_on.map(({ service }) => service).filter((name) => awaited.has(name));
   const member = findMemberWait(tasks);
   const peers = member && isMemberBroken(member) && member.service !== spec.name ? [member.service] : [];
-  // After a stop, tasks also wait for what their jobs depend on.
+  // After a stop, tasks also wait for the dependencies of the jobs that they depend on.
   return [...new Set([...direct, ...peers, ...statuses.flatMap((status) => status?.awaited_services ?? [])])];
 }

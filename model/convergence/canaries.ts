@@ -1,4 +1,7 @@
-/** Judges a service whose canaries are not promoted yet. */
+/**
+ * The progress of a service whose canaries (tasks of the new version that run beside the old tasks) are not promoted
+ * yet.
+ */
 import { groupBy } from '../../lib/group-by.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Service, Task } from '../../proto/types.js';
@@ -9,7 +12,7 @@ import { isWanted } from '../task/state.js';
 import { loopOf, slotOf, waitsFor, type SlotProgress, type Verdict } from './observed.js';
 import { rollbackScope } from './paused.js';
 
-/** `tasks`: those of the service on nodes that are up. */
+/** `tasks`: the service's tasks on nodes that are up. */
 export function assessCanaries(service: Service, tasks: readonly Task[], isSynced: boolean): Verdict {
   const replicas = service.spec.mode.replicated?.replicas ?? 0;
   const wanted = Math.min(service.spec.canary?.tasks || replicas, replicas);
@@ -22,7 +25,7 @@ export function assessCanaries(service: Service, tasks: readonly Task[], isSynce
     err: task.status.err || waitsFor(task),
   }));
   const verdict = { running, wanted, slots, ofCanaries: true, rollingBack: false } as const;
-  // The command may have scaled the service. It does not wait for old tasks that fail: the canaries may be the cure.
+  // The command may also have scaled the service. Do not wait for old tasks that fail: the canaries may be the fix.
   const isStarting = (task: Task): boolean => !isUp(task) && task.crashes === 0 && task.status.err === '';
   const filled = new Set(tasks.filter((task) => !task.canary && task.desired_state !== 'remove').map(slotOf));
   const isScaled = isSynced && stable.length <= replicas && filled.size >= replicas && !stable.some(isStarting);
@@ -34,13 +37,13 @@ export function assessCanaries(service: Service, tasks: readonly Task[], isSynce
   return { ...verdict, phase: 'waiting', message, ...(isTimed && { pause: message }), ...(loop && { loop }) };
 }
 
-/** Returns the task of each slot that is nearest to serving, by the number of the slot. */
+/** Returns for each slot the task that is closest to serving, sorted by slot. */
 function latestOf(tasks: readonly Task[]): Task[] {
   const slots = [...groupBy(tasks.filter(isWanted), (task) => task.slot).values()];
   return slots.flatMap((slot) => slot.find(isUp) ?? slot.slice(-1)).sort((a, b) => a.slot - b.slot);
 }
 
-/** Returns the message for a canary that fails at every start. */
+/** Returns the message for the first canary that is in a crash loop. */
 function loopAmong(canaries: readonly Task[], tasks: readonly Task[]): string | undefined {
   const bySlot = groupBy(tasks, (task) => (task.canary ? task.slot : 0));
   const loops = canaries.flatMap((task) => {
@@ -54,7 +57,10 @@ function loopAmong(canaries: readonly Task[], tasks: readonly Task[]): string | 
 
 const waysOn = (service: Service): string => `its new version waits for a promotion. Use ${promoteOrAbort(service)}`;
 
-/** The canaries of a deploy stand for the whole release: its other services have the new version already. */
+/**
+ * Returns the commands that promote or abort the canaries. For canaries of a stack deploy, the commands apply to the
+ * whole stack, because its other services already run the new version.
+ */
 export function promoteOrAbort(service: Service): string {
   const { name, labels } = service.spec;
   const [stack, release] = [labels[STACK_LABEL], rollbackScope(service)?.stack];

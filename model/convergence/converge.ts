@@ -1,7 +1,7 @@
 /**
- * Decides whether a service is in the requested state, from what has been observed (observed.ts). It has converged when
- * each wanted task runs the current specification, nothing else of the service runs, and no update is in progress. The
- * caller checks that the verdict holds for a moment.
+ * Decides whether a service has reached its desired state. A service has converged when every desired task runs the
+ * current specification, no other task of the service runs, and no update is in progress. The caller checks that the
+ * verdict stays stable for a moment.
  */
 import { groupBy } from '../../lib/group-by.js';
 import { isOnlyWatched } from '../service/update-state.js';
@@ -20,8 +20,10 @@ import { adviseOnPausedUpdate } from './paused.js';
 import { assessStop } from './stop.js';
 
 /**
- * Returns the progress of a service. `rollback`: the user requested one, so its completion is a success. `endsEarly`:
- * quick checks are evidence enough.
+ * Returns the progress of a service.
+ * - `isRollback`: the user requested a rollback, so a completed rollback is a success.
+ * - `endsEarly`: a task counts as healthy once it has passed its quick checks (the health checks that its node runs
+ *   ahead of the normal interval).
  */
 export function assess(seen: Observed, serviceId: string, rollback = false, endsEarly = false): Verdict {
   const none = { running: 0, wanted: 0, rollingBack: false, slots: [], message: '' };
@@ -90,8 +92,8 @@ export function assess(seen: Observed, serviceId: string, rollback = false, ends
 }
 
 /**
- * Returns the slots 1 to n of a replicated service. For a global service, returns the nodes whose task is wanted or done:
- * only the orchestrator knows which nodes fit, and it creates all their tasks at once.
+ * Returns the slots 1 to n of a replicated service. For a global service, returns the nodes whose task is desired or
+ * finished: only the orchestrator knows which nodes are eligible, and it creates all their tasks at once.
  */
 function wantedSlots(service: Service, tasks: readonly Task[], bySlot: ReadonlyMap<string, Slot>): string[] {
   const replicas = service.spec.mode.replicated?.replicas;
@@ -106,14 +108,16 @@ function wantedSlots(service: Service, tasks: readonly Task[], bySlot: ReadonlyM
   return lowest.map(String);
 }
 
-/** Whether the task has done its work and is not replaced, whatever has become of its node. */
+/** Whether the task has completed and will not be replaced, regardless of the state of its node. */
 const isDone = ({ status, spec }: Task): boolean =>
   status.state === 'complete' && !status.unheard && (spec.restart_policy?.condition ?? 'any') !== 'any';
 
 interface Slot {
+  /** The task that represents the slot. */
   best: Task;
   running: boolean;
   err: string;
+  /** The message for the user, if the slot is in a crash loop. */
   loop: string | undefined;
 }
 
@@ -124,8 +128,8 @@ const isStoppedFirst = ({ status }: Task): boolean =>
   taskReason(status) === 'stopped_first' && !isTerminal(status.state);
 
 /**
- * Returns for each slot the wanted task of the current specification (otherwise the newest), and the error of the last
- * attempt.
+ * Returns for each slot its desired task with the current specification (or else the newest such task), and the error
+ * of the last attempt.
  */
 function latestBySlot(service: Service, tasks: readonly Task[], nodes: Nodes): Map<string, Slot> {
   const slots = new Map<string, Slot>();
@@ -152,8 +156,8 @@ function latestBySlot(service: Service, tasks: readonly Task[], nodes: Nodes): M
 }
 
 /**
- * Whether another version has had the task's slot since. Then the service has returned to the task's version, and its
- * update is about to begin.
+ * Whether a task of another version has used the slot after `task`. That means that the service has returned to the
+ * version of `task`, and its update is about to begin.
  */
 const isEarlierAttempt = (service: Service, task: Task, all: readonly Task[], nodes: Nodes): boolean =>
   all.some(
@@ -161,18 +165,18 @@ const isEarlierAttempt = (service: Service, task: Task, all: readonly Task[], no
       slotOf(other) === slotOf(task) && other.created_at > task.created_at && !isUpToDate(other, service, nodes),
   );
 
-/** Returns whether a slot will stay empty, because its task has ended by itself, and its policy does not restart it. */
+/** Whether a slot will stay empty, because its task has exited and the restart policy does not restart it. */
 function hasGivenUp({ best }: Slot): boolean {
   const { state } = best.status;
   if (state !== 'complete' && state !== 'failed' && state !== 'rejected') return false;
   const policy = best.spec.restart_policy;
   if (best.status.final || policy?.condition === 'none') return true;
   if (policy?.condition === 'on_failure' && state === 'complete') return true;
-  // it was the last attempt: otherwise the next one would be wanted
+  // If attempts were left, the slot would have a desired task.
   return (policy?.max_attempts ?? 0) > 0 && !isWanted(best);
 }
 
-/** For a slot that stays empty. Returns undefined if its task has done its work. */
+/** Describes why a slot stays empty. Returns undefined if its task completed as intended. */
 function failureOf({ best: { status, spec }, err }: Slot): string | undefined {
   if (status.state !== 'complete') return `a task failed and will not restart: ${err || status.state}`;
   if ((spec.restart_policy?.condition ?? 'any') !== 'any') return undefined;
@@ -215,7 +219,7 @@ function judgeUpdate(service: Service, tasks: readonly Task[]): UpdateJudgement 
   }
 }
 
-/** Returns the errors of slots that do not run, each once. */
+/** Returns the distinct errors of the slots that are not running. */
 export function slotErrors(verdict: Verdict): string[] {
   return [
     ...new Set(

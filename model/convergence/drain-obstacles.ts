@@ -1,4 +1,7 @@
-/** Tells a move that cannot succeed without a user from one that only takes time. Pure. */
+/**
+ * Finds what blocks the drain of a node: tells a task whose move needs a user's action from a task whose move only
+ * takes time.
+ */
 import type { Node, Task } from '../../proto/types.js';
 import { describeMemberWait, findMemberWait, isMemberBroken } from '../disruption/member-wait.js';
 import { hasFailed, hasNoPlace } from '../health/slots.js';
@@ -7,17 +10,20 @@ import { taskReason } from '../reasons.js';
 import { isWanted } from '../task/state.js';
 
 export interface Obstacle {
-  /** It contains nothing that a task has printed. */
+  /** The reason, for users. It never contains output of a task. */
   text: string;
-  /** The task that shows it. */
+  /** The task whose status shows the obstacle. */
   task: Task;
 }
 
-/** Whether a drain replaces the task before it lets it go. A member of a pod follows its owner. */
+/**
+ * Whether a drain starts a replacement before it gives up the task. A task that shares another task's network namespace
+ * (`owner_task`) just follows that task.
+ */
 export const isReplacedByDrain = (task: Task): boolean =>
   task.slot > 0 && !task.job_iteration && !task.run && !task.canary && !task.owner_task;
 
-/** Returns the newest task in the slot of `task`, which may be that itself. A wanted one wins a tie. */
+/** Returns the newest task in the slot of `task`, which may be `task` itself. On a tie, the desired task wins. */
 export function newestInSlot(task: Task, tasks: readonly Task[]): Task | undefined {
   return tasks
     .filter(({ service_id, slot, canary }) => service_id === task.service_id && slot === task.slot && !canary)
@@ -26,7 +32,7 @@ export function newestInSlot(task: Task, tasks: readonly Task[]): Task | undefin
     .at(-1);
 }
 
-/** Returns why no other node runs a replacement of the task. `tasks` must include those of its slot. */
+/** Returns why no other node runs a replacement of the task. `tasks` must include all tasks of its slot. */
 export function obstacleTo(task: Task, tasks: readonly Task[], nodes: readonly Node[]): Obstacle | undefined {
   if (isWanted(task) && task.move_failure !== '')
     return { task, text: `its replacement could not run: ${task.move_failure}` };
@@ -49,11 +55,11 @@ const awaitsImage = ({ spec }: Task, nodes: readonly Node[]): boolean =>
       images.some(({ name, presence }) => name === spec.container_spec.image && presence === 'arriving'),
   );
 
-/** `node`: its name, quoted for a shell. */
+/** `node`: the node's name, shell-quoted. */
 export function drainAdvice(node: string): string {
   return `Remove the cause and drain it again, or end the drain with "swarm node update --availability active ${node}". To stop the tasks anyway, use ${formatForcedDrain(node)}`;
 }
 
-/** Returns the command that stops the tasks which cannot leave a node. `node`: its name, quoted for a shell. */
+/** Returns the command that stops the tasks which cannot leave a node. `node`: the node's name, shell-quoted. */
 export const formatForcedDrain = (node: string): string =>
   `"swarm node update --availability drain --deadline 0s ${node}"`;

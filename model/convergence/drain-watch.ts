@@ -1,4 +1,7 @@
-/** Judges a drain from repeated looks at the cluster, for a user who waits to switch the host off. */
+/**
+ * Decides by polling whether the drain of a node is done, still moving tasks, or blocked. It serves a user who waits to
+ * switch the host off.
+ */
 import type { Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
 import { limits } from '../../lib/limits.js';
@@ -10,34 +13,34 @@ import { isWanted } from '../task/state.js';
 import { isReplacedByDrain, newestInSlot, obstacleTo } from './drain-obstacles.js';
 import { leftOn } from './drain.js';
 
-/** An obstacle may pass by itself, as when another task is about to free its room. */
+/** How long an obstacle must last to count. It may clear by itself, e.g. when another task frees its resources. */
 const PATIENCE: Millis = 10_000;
 
 export type DrainVerdict =
   | { is: 'done' }
-  /** `unreplaced`: tasks that have stopped, and whose replacements do not work yet. */
+  /** `unreplaced`: tasks that have stopped, and whose replacements do not serve yet. */
   | { is: 'moving'; unreplaced: Task[] }
-  /** All that could move has moved. `reasons`: one for each remaining service. */
+  /** Every task that could move has moved. `reasons`: one for each remaining service. */
   | { is: 'blocked'; reasons: string[] };
 
 export class DrainWatch {
-  /** By name: the tasks that have served on the node. */
+  /** The tasks that were serving on the node before the drain, by task name. */
   readonly #served = new Map<string, Task>();
-  /** By id: when a replacement was first seen serving. */
+  /** When each replacement was first seen serving, by task id. */
   readonly #upSince = new Map<string, Millis>();
   #blockedSince: Millis | undefined;
 
-  /** `left`: the tasks on the node before the drain. */
+  /** `remaining`: the tasks on the node before the drain. */
   constructor(left: readonly Task[]) {
     for (const task of left) if (isReplacedByDrain(task) && isUp(task)) this.#served.set(taskName(task), task);
   }
 
-  /** `judge` needs the tasks of these services, and of those that are still on the node. */
+  /** `evaluate` needs the tasks of these services, and of the services that still have tasks on the node. */
   get serviceIds(): string[] {
     return [...this.#served.values()].map(({ service_id }) => service_id);
   }
 
-  /** `now`: monotonic. */
+  /** `now`: the monotonic time. */
   judge(node: Node, tasks: readonly Task[], nodes: readonly Node[], now: Millis): DrainVerdict {
     const left = leftOn(node.id, tasks);
     const names = new Set(left.map((task) => taskName(task)));
@@ -65,13 +68,13 @@ export class DrainWatch {
     return now - (this.#blockedSince ?? now) >= PATIENCE ? { is: 'blocked', reasons } : { is: 'moving', unreplaced };
   }
 
-  /** Also true if its slot needs no task any more. */
+  /** Whether the task's replacement has been serving long enough. Also true if the slot no longer needs a task. */
   #isReplaced(task: Task, tasks: readonly Task[], now: Millis): boolean {
     const next = newestInSlot(task, tasks.filter(isWanted)) ?? newestInSlot(task, tasks);
     if (!next || next.desired_state === 'remove') return true;
     if (!isWanted(next)) return !hasFailed(next);
     if (!isUp(next)) return false;
-    // If both ran side by side, the managers have already watched the new one.
+    // If both tasks ran side by side, the managers have already monitored the replacement.
     if (tasks.some(({ id, updated_at }) => id === task.id && updated_at > next.running_since)) return true;
     const since = this.#upSince.get(next.id) ?? now;
     this.#upSince.set(next.id, since);

@@ -1,4 +1,4 @@
-/** The progress of a drain, from the node's tasks and their replacements. Pure. */
+/** Reports the progress of a node's drain, from the node's tasks and their replacements. */
 import { counted } from '../../lib/format.js';
 import { groupBy } from '../../lib/group-by.js';
 import { explainMemberWait, FORCE_DRAIN } from '../disruption/member-wait.js';
@@ -6,18 +6,19 @@ import { taskName } from '../task/name.js';
 import { isTerminal, isWanted } from '../task/state.js';
 import type { Node, Task } from '../../proto/types.js';
 
-/** Returns the tasks of services that are still on the node. */
+/** Returns the service tasks on the node that are not terminal yet. */
 export function leftOn(nodeId: string, tasks: readonly Task[]): Task[] {
   return tasks.filter((task) => task.node_id === nodeId && task.service_id !== '' && !isTerminal(task.status.state));
 }
 
+/** The tasks of one service that are still on a draining node. */
 export interface Remainder {
   service: string;
-  /** By slot. `reason`: what keeps it on the node. Undefined: its turn has not come yet. */
+  /** Sorted by slot. `reason`: what keeps the task on the node, or undefined if its move has not begun yet. */
   left: { task: Task; reason: string | undefined }[];
 }
 
-/** Returns the services with remaining tasks, by name. `tasks` must include the replacements. */
+/** Returns the services with remaining tasks, sorted by name. `tasks` must include the replacements. */
 export function remainders(node: Node, tasks: readonly Task[], nameOf: (nodeId: string) => string): Remainder[] {
   const byService = groupBy(leftOn(node.id, tasks), (task) => task.service_name);
   return [...byService].sort().map(([service, left]) => ({
@@ -39,7 +40,7 @@ export function drainLines(node: Node, tasks: readonly Task[], nameOf: (nodeId: 
   ]);
 }
 
-/** Returns what keeps one task on the node, or undefined if its turn has not come yet. */
+/** Returns what keeps a task on the node, or undefined if its move has not begun yet. */
 function reasonOf(
   task: Task,
   tasks: readonly Task[],

@@ -50,7 +50,10 @@ export function assessJob(seen: Observed, service: Service): Verdict {
 
 const NO_RUN = { running: 0, wanted: 0, active: { now: 0, most: 0 }, rollingBack: false, slots: [], message: '' };
 
-/** For a change that did not run the job. The change is complete when the leader has applied the schedule. */
+/**
+ * Assesses a change of a scheduled job that did not run the job. It is complete once the leader has applied the
+ * schedule.
+ */
 export function assessSchedule({ spec, schedule_status: status }: Service): Verdict {
   if (status?.schedule !== spec.schedule) return { ...NO_RUN, phase: 'waiting' };
   return { ...NO_RUN, phase: 'converged', outlook: outlookOf(status) };
@@ -63,8 +66,8 @@ function tasksOfRun(seen: Observed, service: Service): Task[] {
 }
 
 /**
- * Returns the slots of a replicated job. For a global job, returns the nodes with tasks: they are created at once, and
- * only the orchestrator knows which nodes fit.
+ * Returns the slots of a replicated job. For a global job, returns the nodes that have tasks: only the orchestrator
+ * knows which nodes are eligible, and it creates all their tasks at once.
  */
 function slotsOf({ spec }: Service, tasks: readonly Task[]): string[] {
   if (!spec.mode.replicated_job) return [...new Set(tasks.map(slotOf))].sort();
@@ -82,8 +85,8 @@ function progressOf({ spec }: Service, slot: string, total: number, tasks: reado
 }
 
 /**
- * Returns a message if all active tasks fail each time, and leave no turn to slots without a task. `open`: the tasks of
- * each slot that is not complete.
+ * Returns a message if all active tasks are in a crash loop, and keep the other slots from starting. `incomplete`: the
+ * tasks of each slot that is not complete.
  */
 function loopOfJob(open: readonly (readonly Task[])[], most: number): string | undefined {
   const busy = open.filter((tasks) => tasks.some((task) => !isTerminal(task.status.state)));
@@ -102,7 +105,7 @@ function hasGivenUp(tasks: readonly Task[]): boolean {
   if (!last || !isTerminal(last.status.state)) return false;
   const policy = last.spec.restart_policy;
   if (last.status.final || policy?.condition === 'none') return true;
-  return (policy?.max_attempts ?? 0) > 0 && !isWanted(last); // otherwise the next one would be wanted
+  return (policy?.max_attempts ?? 0) > 0 && !isWanted(last); // otherwise a next attempt would be desired
 }
 
 const isComplete = (task: Task): boolean => task.status.state === 'complete';

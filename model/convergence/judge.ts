@@ -1,4 +1,7 @@
-/** Judges services for the length of one wait. Commands use it, and so does the leader when it carries out a deploy. */
+/**
+ * Tracks the convergence of services during one wait, and decides when the wait is over. CLI commands use it, and so
+ * does the leader when it carries out a deploy.
+ */
 import type { Clock, Millis, Nanos } from '../../lib/clock.js';
 import { formatDuration } from '../../lib/units.js';
 import type { Service, ServiceSpec } from '../../proto/types.js';
@@ -21,22 +24,28 @@ export interface Case {
   /** A rollback was requested, so its completion is a success. */
   rollback?: boolean;
   /**
-   * For a deploy: the specifications that it wants. A rollback that leads to one of them is a success too. A deploy
-   * starts no job that has a schedule, so the runs of such jobs do not count.
+   * For a deploy: the deployed specifications. A rollback that leads to one of them is a success too. A deploy starts
+   * no scheduled job, so the runs of scheduled jobs do not count.
    */
   deployed?: readonly ServiceSpec[];
-  /** Tasks that have passed their quick checks need no further wait. The leader goes on watching them. */
+  /**
+   * Do not wait longer for tasks that have passed their quick checks (the health checks that a node runs ahead of the
+   * normal interval). The leader keeps monitoring these tasks.
+   */
   endsEarly?: boolean;
-  /** For a start of stopped services: these, as they were before it. */
+  /** When stopped services are started: these services as they were before the start. */
   started?: readonly Service[];
 }
 
 export interface Judgement {
   /** In the order of `serviceIds`. */
   verdicts: Verdict[];
-  /** Set if nothing is left to wait for: how long that must hold, because a task may exit as soon as it has started. */
+  /**
+   * Set once nothing is left to wait for: how long the state must stay stable, because a task may exit right after its
+   * start.
+   */
   holdMs: Millis | undefined;
-  /** A verdict may change after this time without any event. */
+  /** Evaluate again after this time, because a verdict may then change without any event. */
   againMs?: Millis;
 }
 
@@ -47,7 +56,10 @@ export class Judge {
   readonly #steadiness: Steadiness;
   readonly #probation: Probation;
   readonly #pathWaits: PathWaits;
-  /** Services that have failed too often, by id. That stands, although the next attempt may run for a while. */
+  /**
+   * The verdicts of services that have failed too often, by id. They are final, even if the next attempt runs for a
+   * while.
+   */
   readonly #givenUp = new Map<string, Verdict>();
 
   constructor(clock: Clock, which: Case) {
@@ -73,12 +85,16 @@ export class Judge {
     const agains = each.flatMap(({ againMs }) => againMs ?? []);
     if (verdicts.some(({ phase }) => phase === 'waiting'))
       return { verdicts, holdMs: undefined, ...(agains.length > 0 && { againMs: Math.min(...agains) }) };
-    // a job stays complete
+    // A job (which has `active`) stays complete, so it needs no time to prove stable.
     const runs = verdicts.some(({ phase, active }) => phase === 'converged' && active === undefined);
     const watches = verdicts.some(({ phase }) => phase === 'failed') ? [] : each.map(({ watchMs = 0 }) => watchMs);
     return { verdicts, holdMs: Math.max(this.#steadiness.holdMs(runs), ...watches) };
   }
 
+  /**
+   * `watchMs`: how much longer the tasks must be monitored. `hasRelapsed`: they repeatedly run for a while and then
+   * fail.
+   */
   #assess(seen: Observed, id: string): { verdict: Verdict; watchMs?: Millis; againMs?: Millis; hasRelapsed?: boolean } {
     const givenUp = this.#givenUp.get(id);
     if (givenUp) return { verdict: givenUp };
@@ -104,6 +120,10 @@ export class Judge {
   }
 }
 
+/**
+ * Adds what the service waits for: a member of its quorum group, or anything else if no error or pause explains the
+ * wait.
+ */
 function withAwaited(verdict: Verdict, seen: Observed, id: string): Verdict {
   const service = seen.services.get(id);
   const member = service && verdict.phase === 'waiting' && findMemberWait(seen.tasks.get(id)?.values() ?? []);
@@ -114,7 +134,7 @@ function withAwaited(verdict: Verdict, seen: Observed, id: string): Verdict {
 
 export const timeoutText = (timeout: Nanos): string => `it is not done after ${formatDuration(timeout)} (--timeout)`;
 
-/** Returns the verdicts when no time is left: a service that waits, or is still watched, has failed. */
+/** Returns the verdicts after a timeout: a service that is still waiting, or is still being monitored, has failed. */
 export function failLate(verdicts: readonly Verdict[], why: string): Verdict[] {
   return verdicts.map((verdict) => {
     if (verdict.phase !== 'waiting' && !(verdict.phase === 'converged' && verdict.pause)) return verdict;

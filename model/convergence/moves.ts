@@ -1,11 +1,11 @@
-/** The results of requested moves of tasks. Pure. */
+/** Sorts the requested moves of tasks to other nodes by their outcome. */
 import type { TaskMove } from '../../proto/gen/swarm/v1/TaskMove.js';
 import { isWanted } from '../task/state.js';
 import type { Task } from '../../proto/types.js';
 
 export interface MovesSeen {
   moved: TaskMove[];
-  /** Moves that the managers gave up: the new node has no room any more, or the replacement failed there. */
+  /** Moves that the managers abandoned: the new node has no room any more, or the replacement failed there. */
   stayed: TaskMove[];
   waiting: TaskMove[];
 }

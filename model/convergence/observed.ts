@@ -1,4 +1,7 @@
-/** The services, their tasks and the nodes that the events of Control.Watch describe, and the progress of a service. */
+/**
+ * The client-side copy of services, tasks and nodes that is built from the events of Control.Watch, and the types and
+ * helpers with which a service's progress toward its desired state is reported.
+ */
 import type { WatchEvent } from '../../proto/gen/swarm/v1/WatchEvent.js';
 import { makeNode, makeService, makeStackRevision, makeTask } from '../../proto/objects.js';
 import { taskReason } from '../reasons.js';
@@ -8,13 +11,14 @@ import type { Node, Service, StackRevision, Task, TaskState } from '../../proto/
 
 export interface Observed {
   services: Map<string, Service>;
-  /** Tasks by service, then by id, so that an event of one service costs nothing for the others. */
+  /** Tasks by service id, then by task id, so that an event of one service costs nothing for the others. */
   tasks: Map<string, Map<string, Task>>;
   nodes: Map<string, Node>;
-  /** By number, if the watch is for a stack. */
+  /** The revisions by number, if a stack is watched. */
   revisions: Map<number, StackRevision>;
+  /** Whether the initial snapshot is complete. */
   synced: boolean;
-  /** The tasks that were there at the beginning, with their states at that time. */
+  /** The state of each task in the initial snapshot, by task id. */
   first: ReadonlyMap<string, TaskState>;
 }
 
@@ -26,22 +30,23 @@ export interface SlotProgress {
   err: string;
 }
 
+/** How far a service is from its desired state. */
 export interface Verdict {
   /**
-   * - `ended`: tasks that do not run have ended successfully and will not restart, so nothing more will happen.
-   * - `awaits_promotion`: nothing happens until a user promotes canaries. It is neither success nor failure.
+   * - `ended`: the tasks that do not run have completed successfully and will not restart, so nothing more will happen.
+   * - `awaits_promotion`: nothing happens until a user promotes the canaries. This is neither success nor failure.
    */
   phase: 'waiting' | 'converged' | 'ended' | 'awaits_promotion' | 'failed' | 'removed';
-  /** Running tasks. For a job, completed ones. */
+  /** The number of running tasks. For a job, the number of completed tasks. */
   running: number;
   wanted: number;
-  /** Only for a job: the number of active tasks, and how many there may be at once. */
+  /** Only for a job: the number of active tasks, and the maximum that may be active at once. */
   active?: { now: number; most: number };
-  /** The next step of a job with a schedule, if this change did not run it: "runs next at …". */
+  /** For a scheduled job that this change did not run: what happens next, e.g. "runs next at …". */
   outlook?: string;
-  /** Set for a job that a rollback has brought back without running it. */
+  /** Set for a job that a rollback has restored without running it. */
   isSkipped?: true;
-  /** The tasks that are counted are canaries. */
+  /** Set if `running` and `wanted` count canaries. */
   ofCanaries?: true;
   /** Set if the service is stopped. `unreachable`: its tasks on nodes that are down, which may still run there. */
   stopped?: { unreachable: number };
@@ -52,13 +57,13 @@ export interface Verdict {
    * fits.
    */
   noNode?: true;
-  /** What an update waits for by its own settings: a delay, or the time for which it monitors tasks. */
+  /** Describes a wait that the update's own settings cause: its delay, or the time for which it monitors tasks. */
   pause?: string;
-  /** Set in a wait, if neither an error nor a pause tells what the service waits for. */
+  /** Describes what the service waits for, if neither an error nor `pause` explains the wait. */
   awaited?: string;
-  /** Set if the service only waits for tasks that fail each time: the message for the user. */
+  /** The message for the user, if the service only waits for tasks that are in a crash loop. */
   loop?: string;
-  /** Set if a task has waited too long for the source of a bind mount: its reason. */
+  /** The task's error, if a task has waited too long for the source of a bind mount. */
   lack?: string;
   /** Why the service failed, or the message of an update or rollback. */
   message: string;
@@ -75,7 +80,7 @@ export function emptyObserved(): Observed {
   };
 }
 
-/** Applies one event. */
+/** Updates `observed` with one event. */
 export function observe(seen: Observed, event: WatchEvent): void {
   const gone = event.action === 'remove';
   if (event.service) {
@@ -111,7 +116,7 @@ export function hasEnded(seen: Observed, serviceId: string): boolean {
 }
 
 /**
- * A task on a node that is down keeps its last known state. It must not delay a wait. (Docker counts in the same way.)
+ * A task on a node that is down keeps its last known state, so it must not delay a wait. Docker counts the same way.
  */
 export function isLost(seen: Observed, task: Task): boolean {
   return (
@@ -119,25 +124,26 @@ export function isLost(seen: Observed, task: Task): boolean {
   );
 }
 
+/** Returns the slot number, or the node's id for a task of a global service. */
 export const slotOf = (task: Task): string => (task.slot > 0 ? String(task.slot) : task.node_id);
 
 /**
- * After this many failures in a row, a command does not wait for the next attempt. The pauses grow, so this takes half
- * a minute with the default restart policy. That is time enough for what the service may need to start.
+ * After this many consecutive failures, a command does not wait for the next attempt. With the backoff of the default
+ * restart policy, that takes half a minute, which is enough for the service's dependencies to start.
  */
 const CRASHES_MIN = 5;
 /**
- * Tasks that end successfully are restarted without longer pauses. They are counted by those that still exist, and
- * managers keep only a few.
+ * The same limit for tasks that exit successfully, which restart without backoff. Only the tasks that still exist can
+ * be counted, and managers keep only a few.
  */
 const ENDINGS_MIN = 4;
 
-/** Returns the message for a slot that is in such a loop. `tasks`: those of its current version. */
+/** Returns a message if a slot's tasks keep failing or exiting. `tasks`: the slot's tasks of the current version. */
 export function loopOf(tasks: readonly Task[], latest: Task, err: string): string | undefined {
   const { state } = latest.status;
   if (isPortOverdue(latest)) return `a task does not become ready: ${latest.status.err}`;
   if (state === 'starting' || state === 'running') return undefined;
-  // Each of these attempts takes a whole start period, so one is enough.
+  // An attempt that never becomes ready takes a whole start period, so one such attempt is enough.
   const ended = tasks.findLast((task) => isTerminal(task.status.state));
   if (ended && taskReason(ended.status) === 'never_ready') return `a task does not become ready: ${ended.status.err}`;
   if (latest.crashes >= CRASHES_MIN) return `a task fails at every start: ${err}`;
@@ -145,12 +151,15 @@ export function loopOf(tasks: readonly Task[], latest: Task, err: string): strin
   return endings >= ENDINGS_MIN ? 'a task ends after every start (exit code 0)' : undefined;
 }
 
-/** Returns what a task without an error waits for: other services (depends_on). */
+/** Returns the task's status message if it waits for other services (depends_on), and otherwise "". */
 export function waitsFor({ status }: Task): string {
   return status.state === 'new' && taskReason(status) === 'awaits_dependencies' ? status.message : '';
 }
 
-/** Returns by slot which volume a task waits for, and what ends the wait. Such a task may be on a node that is down. */
+/**
+ * Returns, by slot, the errors of tasks that wait for a volume. Each error names the volume and what would end the
+ * wait. Such a task may be on a node that is down.
+ */
 export function awaitedVolumes(tasks: Iterable<Task>): Map<string, string> {
   const waiting = [...tasks].filter((task) => isWanted(task) && taskReason(task.status) === 'awaits_volume');
   return new Map(waiting.map((task) => [slotOf(task), task.status.err]));

@@ -1,4 +1,7 @@
-/** Finds tasks that wait for the source of a bind mount, or may not use their data. Only a user can end that wait, so a command does not join it. */
+/**
+ * Tracks tasks that wait because the source of a bind mount is missing, or because starting would put their data at
+ * risk. Only a user can end such a wait, so commands give up after a grace period.
+ */
 import type { Clock, Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { Task } from '../../proto/types.js';
@@ -7,13 +10,13 @@ import { isWanted } from '../task/state.js';
 
 export interface PathWait {
   err: string;
-  /** Until the wait counts. The user may just have made the path, and the leader must ask the nodes first. */
+  /** The rest of the grace period. The user may just have created the path, and the leader must ask the nodes first. */
   leftMs: Millis;
 }
 
 export class PathWaits {
   readonly #clock: Clock;
-  /** When each task was first seen to wait. */
+  /** When each task was first seen waiting, by task id. */
   readonly #since = new Map<string, Millis>();
 
   constructor(clock: Clock) {

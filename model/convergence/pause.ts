@@ -1,14 +1,15 @@
+/** Describes the delays that an update's own settings cause, for progress output. */
 import type { Nanos } from '../../lib/clock.js';
 import type { Service } from '../../proto/types.js';
 import { formatDuration } from '../../lib/units.js';
 import { monitorOf } from '../service/monitor.js';
 
-/** A shorter pause ends before a user wonders why nothing happens. */
+/** Shorter delays are not mentioned: they end before a user wonders why nothing happens. */
 const TOLD_FROM: Nanos = 10e9;
 
 /**
- * Returns what an update waits for by its own settings while it starts no task. `slots`: whether the new version's task
- * runs in each slot, or undefined if there is none yet.
+ * Describes the configured delay or monitoring period during which an update starts no task. `slots`: for each slot,
+ * whether the task of the new version runs, or undefined if there is no such task yet.
  */
 export function pauseOf(
   { spec, update_status: status }: Service,

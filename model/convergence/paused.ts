@@ -9,8 +9,8 @@ import { isOneOffJob } from '../service/mode.js';
 import { isPutOff } from '../service/update-state.js';
 
 /**
- * Returns the command that leaves a failed version, and what it does. Undefined: none can be recommended. `to`: the
- * revision before that version, if it is not the previous one.
+ * Returns the command that rolls back a failed version, and what it does. Returns undefined if no rollback can be
+ * recommended. `toRevision`: the revision before the failed version, if that is not simply the previous version.
  */
 export function wayBack(service: Service, to?: number): string | undefined {
   const scope = rollbackScope(service);
@@ -22,16 +22,19 @@ export function wayBack(service: Service, to?: number): string | undefined {
     : `"swarm service rollback ${scope.service}" to return to the previous version`;
 }
 
-/** Returns what to roll back to undo the service's present version: its stack, if a deploy has brought that version. */
+/**
+ * Returns what to roll back to undo the service's current version: its stack if a deploy has created that version, and
+ * otherwise the service.
+ */
 export function rollbackScope(service: Service): { stack: string; service: string } | undefined {
   const { spec, previous_spec: before, stack_revision: deploy } = service;
   const stack = spec.labels[STACK_LABEL];
   if (stack !== undefined && deploy > 1) return { stack, service: '' };
-  // The job may be a migration. Its rollback would run the old one on newer data.
+  // A job may be a database migration. Its rollback would run the old migration on newer data.
   return !before || isOneOffJob(spec) ? undefined : { stack: '', service: spec.name };
 }
 
-/** Returns undefined if no update is paused. `to`: as for `wayBack`. */
+/** Returns what to do next, or undefined if no update is paused. `toRevision`: as for `adviseOnRollback`. */
 export function nextSteps(service: Service, to?: number): string | undefined {
   const { spec, update_status: status } = service;
   const { name, labels } = spec;
@@ -49,14 +52,16 @@ export function nextSteps(service: Service, to?: number): string | undefined {
   return `${why}, and ${back ?? `"swarm service update ${name}" to try again`}`;
 }
 
-/** The same as `nextSteps`, with what the tasks tell about the cause. */
+/** Like `describeNextSteps`, but adds what the tasks reveal about the cause. */
 export function adviseOnPausedUpdate(service: Service, tasks: readonly Task[], to?: number): string | undefined {
   const steps = stepsAfterPull(service, tasks) ?? nextSteps(service, to);
   const overlap = adviseOnOverlap(service, tasks);
   return steps && overlap ? `${steps}. ${overlap}` : steps;
 }
 
-/** Returns the remedy if a failed pull has paused the update. The specification then needs no correction. */
+/**
+ * Returns the remedy if a failed image pull has paused the update. In that case the specification needs no correction.
+ */
 function stepsAfterPull(service: Service, tasks: Iterable<Task>): string | undefined {
   const since = service.update_status?.started_at ?? '';
   const [remedy] = [...tasks].flatMap((task) => (task.created_at >= since && pullRemedy(task)) || []);

@@ -1,6 +1,6 @@
 /**
- * Follows the tasks that start during a wait, to find a version that runs for a while and then fails. At most moments,
- * such a version looks well.
+ * Tracks the tasks that start during a wait, to detect a version that runs for a while and then crashes. At most
+ * moments, such a version looks healthy.
  */
 import { nanosToMillis, parseTime, type Clock, type Millis } from '../../lib/clock.js';
 import { formatDuration } from '../../lib/units.js';
@@ -11,21 +11,27 @@ import { isAfter, isWanted } from '../task/state.js';
 import { hasPresentContainer } from '../task/up-to-date.js';
 import { slotOf, type Observed } from './observed.js';
 
-/** Failures in one slot after which nobody waits for the next attempt. Those that come late take long to count. */
+/**
+ * The number of failures in one slot after which the wait gives up. The limit is lower for late failures (after
+ * `LATE_FAILURE_MS` of running), since each of them takes long.
+ */
 const FAILURES = { any: 5, late: 3 };
 const LATE_MS = 10_000;
-/** Nobody waits for another try after one with this much extra time. That is usually the third. */
+/**
+ * The wait gives up after an attempt that had this much extra start time and still did not become healthy. That is
+ * usually the third attempt.
+ */
 const AMPLE_EXTRA_NANOS = 120e9;
-/** A task must outlive those that failed in its slot by this time. */
+/** To count as stable, a task must run this much longer than the tasks that failed in its slot. */
 const MARGIN_MS = 5_000;
 
 export class Probation {
   readonly #clock: Clock;
-  /** When each task was first seen to run. */
+  /** When each task was first seen running, by id. */
   readonly #runsSince = new Map<string, Millis>();
-  /** Tasks that ran and then failed, by id. Managers keep only the last few. */
+  /** Tasks that ran and then failed, by id. They are remembered here because managers keep only the last few. */
   readonly #failed = new Map<string, Task>();
-  /** Tasks that were not healthy even after ample time, by id. */
+  /** Tasks that did not become healthy even with `AMPLE_EXTRA_START_NANOS`, by id. */
   readonly #neverHealthy = new Map<string, Task>();
 
   constructor(clock: Clock) {
@@ -44,10 +50,10 @@ export class Probation {
     }
   }
 
-  /** Returns a message if a slot of the service has just failed once more, after too many failures. */
+  /** Returns a message if a slot of the service has failed too often, and is currently down again. */
   loopOf(service: Service, tasks: readonly Task[]): string | undefined {
     const { max_attempts = 0, window = 0 } = service.spec.task_template.restart_policy ?? {};
-    if (max_attempts > 0 && !window) return undefined; // the user has said how often to try
+    if (max_attempts > 0 && !window) return undefined; // the user has set the number of attempts
     const hasRunSince = (failed: Task): boolean =>
       tasks.some((task) => slotOf(task) === slotOf(failed) && task.running_since > failed.updated_at);
     for (const task of this.#neverHealthy.values()) {
@@ -68,7 +74,10 @@ export class Probation {
     return undefined;
   }
 
-  /** Returns how long the service's tasks must run in all, and how much of that is left. Undefined: nothing is left. */
+  /**
+   * Returns how long the service's tasks must run to count as stable, and how much of that time is left. Returns
+   * undefined if no time is left.
+   */
   watchOf(service: Service, tasks: readonly Task[]): { totalMs: Millis; leftMs: Millis } | undefined {
     const failures = this.#failuresOf(service);
     const now = this.#clock.monotonic();
@@ -82,6 +91,7 @@ export class Probation {
     return watches.sort((a, b) => a.leftMs - b.leftMs).at(-1);
   }
 
+  /** Returns the failed tasks of the service's current container specification, by slot. */
   #failuresOf(service: Service): Map<string, Task[]> {
     const bySlot = new Map<string, Task[]>();
     for (const task of this.#failed.values()) {
@@ -94,7 +104,7 @@ export class Probation {
 
 const lifeOf = ({ running_since, updated_at }: Task): Millis => parseTime(updated_at) - parseTime(running_since);
 
-/** No update watches the tasks of a new service. So the wait does, if `monitor` asks for more than the usual. */
+/** A new service has no update that monitors its tasks. So the wait monitors them, if `monitor` exceeds the default. */
 function firstMonitorOf({ spec, previous_spec, update_status }: Service): Millis {
   const monitor = spec.update_config?.monitor ?? 0;
   return !previous_spec && !update_status && monitor > DEFAULT_MONITOR_NANOS ? nanosToMillis(monitor) : 0;

@@ -6,8 +6,9 @@ import { assess } from './converge.js';
 import type { Observed, Verdict } from './observed.js';
 
 /**
- * `before`: the service before the start. An update that the start begins or continues must succeed. But if the last
- * one had ended, or waited for other services, the start is done when the slots run, in whichever version.
+ * `before`: the service before the start. If the start begins or resumes an update, that update must succeed. But if
+ * the last update had ended, or was waiting for other services, the start is done as soon as all slots run, in any
+ * version.
  */
 export function assessStart(seen: Observed, before: Service): Verdict {
   const service = seen.services.get(before.id);
@@ -18,7 +19,7 @@ export function assessStart(seen: Observed, before: Service): Verdict {
   return stable?.phase === 'waiting' ? stable : assess(seen, before.id, isRollingBack(before));
 }
 
-/** Judges the service as if it had no update, and all its tasks had the present version. Canaries do not count. */
+/** Assesses the service as if it had no update, and all its tasks had the current version. Canaries do not count. */
 function assessSlots(seen: Observed, service: Service): Verdict {
   const { id, spec_version } = service;
   const own = [...(seen.tasks.get(id)?.values() ?? [])].filter((task) => !task.canary);

@@ -1,29 +1,32 @@
 /**
- * Decides how long services must stay in the requested state before a command reports success. On a busy machine, the
- * end of a container is reported late, so a container that exits at once seems to run for a while. The time counts from
- * the last change of a task, so nothing is left of it after an update that has watched its tasks.
+ * Decides how long services must stay in their desired state before a command reports success. A busy machine reports a
+ * container's exit late, so a container that exits immediately seems to run for a while. The time counts from the last
+ * change of a task, so it has already elapsed after an update that monitored its tasks.
  */
 import type { Clock } from '../../lib/clock.js';
 import type { Observed } from './observed.js';
 
-/** Also applies to a final state, because events may still be on their way. */
+/** The minimum time. It also applies to a terminal state, because events may still be in flight. */
 export const LEAST_MS = 500;
-/** Starts also take long for other reasons, such as health checks. */
+/**
+ * The time grows with the slowest start, up to this limit: starts are also slow for other reasons, such as health
+ * checks.
+ */
 const MOST_MS = 2_000;
-/** A task that has just failed may fail again. */
+/** The time after a failure, since a task that has just failed may fail again. */
 const AFTER_FAILURE_MS = 5_000;
 
 export class Steadiness {
   readonly #clock: Clock;
   readonly #serviceIds: readonly string[];
   readonly #endsEarly: boolean;
-  /** Tasks that are starting, with the time when they began. */
+  /** When each task that is still starting was first seen starting, by id. */
   readonly #starting = new Map<string, number>();
   #slowestStart = 0;
-  /** Tasks that had failed before the wait began. They say nothing about the requested change. */
+  /** The ids of tasks that had failed before the wait began. They say nothing about the requested change. */
   #failedBefore: ReadonlySet<string> | undefined;
   #hasFailed = false;
-  /** By the ids of services and tasks: the version or the state that each had last. */
+  /** The last seen version of each service and state of each task, by id. */
   readonly #known = new Map<string, number | string>();
   #changedAt = -Infinity;
 
@@ -60,7 +63,7 @@ export class Steadiness {
     }
   }
 
-  /** Returns how much longer the state must hold. `runs`: it has tasks that should keep running. */
+  /** Returns how much longer the state must stay stable. `hasLongRunningTasks`: some tasks should keep running. */
   holdMs(runs: boolean): number {
     const ofTasks = this.#hasFailed ? AFTER_FAILURE_MS : Math.min(Math.max(this.#slowestStart, LEAST_MS), MOST_MS);
     return Math.max(0, this.#changedAt + (runs ? ofTasks : LEAST_MS) - this.#clock.monotonic());

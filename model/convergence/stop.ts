@@ -1,4 +1,4 @@
-/** The progress of a stopped service. It has converged when none of its tasks runs, whatever its update says. */
+/** The progress of a stopped service. It has converged when none of its tasks runs, regardless of its update status. */
 import type { Service, Task } from '../../proto/types.js';
 import { isAtLeast, isTerminal, isWanted } from '../task/state.js';
 import { isLost, type Observed, type Verdict } from './observed.js';

@@ -1,8 +1,8 @@
-/** A verdict in words. */
+/** Formats the progress of a service for users. */
 import { slotErrors } from './converge.js';
 import type { Verdict } from './observed.js';
 
-/** Returns "2 out of 3 tasks". */
+/** Returns a summary such as "2 out of 3 tasks". */
 export function overall(
   { running, wanted, rollingBack, active, outlook, isSkipped, ofCanaries, stopped }: Verdict,
   tasks = 'tasks',

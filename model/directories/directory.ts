@@ -1,4 +1,4 @@
-/** The volumes and host folders that a task mounts, in a form in which they can be compared. Pure. */
+/** Normalizes the volumes and host folders that a task mounts, so that mounts of the same files can be recognized. */
 import { posix } from 'node:path';
 import type { Mount } from '../../proto/types.js';
 import { isUsersPath, isWithin } from '../host-paths/binds.js';
@@ -6,18 +6,19 @@ import { cleanPath } from '../host-paths/entries.js';
 import { lastingName, type Mounter } from '../volume/names.js';
 
 export interface Directory {
-  /** "": a folder of the host. */
+  /** The volume's name, or "" for a folder of the host. */
   volume: string;
-  /** Absolute: on the host, or within the volume. */
+  /** An absolute path: on the host, or within the volume. */
   path: string;
 }
 
 export interface DirectoryMount {
-  /** As in the specification. It may be a template. */
+  /** As written in the specification, so it may be a template. */
   source: string;
   target: string;
+  /** Where the files really are, after resolving the options of the volume's driver. */
   directory: Directory;
-  /** The same without the options of a volume's driver, which not every user may see. */
+  /** The directory as the mount names it, without resolving driver options, which not every user may see. */
   named: Directory;
   isWritable: boolean;
   /** The volume is an export of a file server, so all nodes reach the same files. */
@@ -27,7 +28,7 @@ export interface DirectoryMount {
 const VOLUME_FOLDER = /\/volumes\/([^/]+)\/_data(\/.*)?$/;
 const REMOTE_TYPES = new Set(['nfs', 'nfs4', 'cifs', 'smb3']);
 
-/** Leaves out system paths, anonymous volumes, and sources that depend on the node or on the task's id. */
+/** Omits system paths, anonymous volumes, and sources that depend on the node or on the task's id. */
 export function listDirectoryMounts(task: Mounter): DirectoryMount[] {
   return task.spec.container_spec.mounts.flatMap((mount) => {
     const name = mount.type === 'tmpfs' ? undefined : lastingName(mount.source, task);
@@ -39,7 +40,10 @@ export function listDirectoryMounts(task: Mounter): DirectoryMount[] {
   });
 }
 
-/** Volumes with different names are one directory if their options name the same folder or export. */
+/**
+ * Resolves driver options. Volumes with different names are the same directory if their options name the same folder or
+ * export.
+ */
 function locateMount({ volume_options }: Mount, named: Directory): Pick<DirectoryMount, 'directory' | 'isRemote'> {
   const { path } = named;
   const { device = '', o = '', type: fileSystem = '' } = volume_options?.driver_config?.options ?? {};
@@ -56,7 +60,7 @@ function locateMount({ volume_options }: Mount, named: Directory): Pick<Director
   };
 }
 
-/** A bind mount may lead into the engine's folder of a volume. */
+/** A bind mount may point into the engine's folder of a volume. The result is then that volume. */
 export function parseHostPath(path: string): Directory {
   const clean = cleanPath(path);
   const [, volume, inner = ''] = VOLUME_FOLDER.exec(clean) ?? [];
@@ -78,7 +82,7 @@ export const areNested = (a: string, b: string): boolean => isWithin(a, b) || is
 
 const STATE_PATH = /^\/var\/lib\/.|[/_.-](data|db|database|config|state|storage)$/;
 
-/** Whether programs usually keep their state at this path of a container, and not code, pages or media. */
+/** Whether programs usually keep state at this container path, rather than code, web pages or media. */
 export const isStatePath = (target: string): boolean => STATE_PATH.test(target);
 
 /** Returns for example "volume shop_db" or "folder /srv/shop/db". */

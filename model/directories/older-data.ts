@@ -1,6 +1,7 @@
 /**
- * Finds the mounts that would give a service older data than it has last written. The evidence is the nodes' write
- * records, so it outlives the managers' state. Pure.
+ * Finds mounts that would give a service older data than it last wrote, e.g. a volume that it stopped using earlier.
+ * The evidence is the write records: each node records on its own disk which service has run there with which writable
+ * directory. So the evidence survives the loss of the managers' state.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { humanDuration } from '../../lib/human.js';
@@ -25,32 +26,39 @@ import {
 } from './directory.js';
 import { isDatabasePath } from './servers.js';
 
-/** A write record, and the name of the node that has it. */
+/** A write record, with the name of the node that keeps it. */
 export interface NodeWrite extends WriteRecord {
   node: string;
-  /** The directory has nothing that its service could miss. */
+  /** The directory contains nothing that its service needs. */
   isExpendable?: boolean;
 }
 
 export interface OlderData {
   service: string;
-  /** What the service would get. */
+  /** The directory that the service would mount. */
   directory: Directory;
   target: string;
-  /** False: it is probably a cache, or code in the folder of a release. A warning is enough. */
+  /** False if the directory is probably a cache, or the code of a release. Then a warning is enough. */
   isData: boolean;
-  /** Undefined: nobody knows when it was last written. */
+  /** The last write to `directory`, or undefined if unknown. */
   older: NodeWrite | undefined;
+  /** The later write to another directory. */
   newer: NodeWrite;
 }
 
-/** A source that contains the slot counts as one directory. The services that the cluster itself runs have none. */
+/**
+ * Returns the mounts that get write records. A source that contains the slot counts as one directory for all slots. The
+ * cluster's own services (standbys and WAL receivers) get no records.
+ */
 export function listTrackedMounts(task: Mounter): DirectoryMount[] {
   if (isStandby(task.service_labels) || isReceiver(task.service_labels)) return [];
   return listDirectoryMounts({ ...task, slot: 1 }).map((mount) => ({ ...mount, directory: mount.named }));
 }
 
-/** Returns what a node records of a running task. `writtenVolumes`: as in its status. */
+/**
+ * Returns the write records for a running task. `writtenVolumes`: the project volumes that the task has written to,
+ * from its status.
+ */
 export function listWrites(
   task: Mounter,
   writtenVolumes: readonly string[],
@@ -71,15 +79,15 @@ export function listWrites(
   });
 }
 
-/** What only the managers know. */
+/** Lookups that only the managers can answer. */
 export interface StoredFacts {
-  /** Whether a directory without a record has data from before `newer`. Nodes only keep records since 0.19.0. */
+  /** Whether a directory without a record has data from before `newer`. Nodes keep records only since 0.19.0. */
   hasEarlierData?: (directory: Directory, newer: NodeWrite) => boolean;
   /** Whether a service is gone, or is about to be removed. */
   isRemoved?: (service: string) => boolean;
 }
 
-/** A service that replaces another is created shortly before that has stopped. */
+/** A service that replaces another service is created up to this long before the old service has stopped. */
 const REPLACEMENT_OVERLAP_MS: Millis = 60_000;
 
 export function findOlderData(task: Mounter, writes: readonly NodeWrite[], facts: StoredFacts = {}): OlderData[] {
@@ -101,7 +109,7 @@ export function findOlderData(task: Mounter, writes: readonly NodeWrite[], facts
   });
 }
 
-/** A change of a database's image or version may move its mount. */
+/** Whether two mount targets may hold the same data. A new image or version of a database may use another path. */
 const areRelated = (a: string, b: string): boolean => areNested(a, b) || (isDatabasePath(a) && isDatabasePath(b));
 
 const CACHE_PATH = /(^|[/_.-])(caches?|tmp|temp|logs?|node_modules)(\/|$)/;
@@ -111,7 +119,10 @@ function holdsData(task: Mounter, target: string, directories: readonly Director
   return !directories.every(isHostFolder) || isStatePath(target) || isDatabasePath(target);
 }
 
-/** `here`: the writes to the mount's directory, the oldest first. `elsewhere`: those to directories that the task lacks. */
+/**
+ * Returns evidence that the directory is outdated. `here`: the writes to the mount's directory, oldest first.
+ * `elsewhere`: the writes to directories that the task does not mount.
+ */
 function findSupersededWrite(
   { service_name: service, service_labels: labels }: Mounter,
   { directory, target }: Pick<DirectoryMount, 'directory' | 'target'>,
@@ -126,12 +137,12 @@ function findSupersededWrite(
   const isOfStack = ({ stack }: NodeWrite): boolean => stack !== '' && stack === labels[STACK_LABEL];
   const [own, last, newer] = [findLast(here, service), here.at(-1), findLast(elsewhere, service)];
 
-  // The service itself has moved on.
+  // Case 1: the service itself has since written to another directory.
   if (newer && own && isSuperseded(own, newer)) return { older: own, newer };
   if (newer && !own && ((last && compareByTime(last, newer) < 0) || hasEarlierData?.(directory, newer)))
     return { older: last, newer };
 
-  // It was renamed, and has moved on under the new name.
+  // Case 2: the service was renamed, and has written to another directory under its other name.
   for (const older of here.toReversed()) {
     const next = older.service === service ? undefined : findLast(elsewhere, older.service);
     if (!next || !isSuperseded(older, next) || (own && compareByTime(own, older) >= 0)) continue;
@@ -139,7 +150,7 @@ function findSupersededWrite(
       return { older, newer: next };
   }
 
-  // It was renamed together with its volume.
+  // Case 3: the service was renamed together with its volume.
   const replacement =
     own && last && !last.in_use && (isStatePath(target) || isDatabasePath(target))
       ? elsewhere.find(
@@ -153,7 +164,7 @@ function findSupersededWrite(
   return replacement && { older: own, newer: replacement };
 }
 
-/** For two records of one service. It has not left a directory that is still in use when the other no longer is. */
+/** Compares two records of one service. A directory that is still in use is not superseded by one that no longer is. */
 const isSuperseded = (write: WriteRecord, successor: WriteRecord): boolean =>
   compareByEpoch(write, successor) < 0 && (!write.in_use || successor.in_use);
 
@@ -162,7 +173,7 @@ const getLastWrite = ({ in_use, last_write }: WriteRecord): Millis =>
 
 export const compareByTime = (a: WriteRecord, b: WriteRecord): number => getLastWrite(a) - getLastWrite(b);
 
-/** The epoch orders the records of one service, whatever the clocks of their nodes say. */
+/** The epoch (which rises when a service gets other directories) orders one service's records despite clock skew. */
 const compareByEpoch = (a: WriteRecord, b: WriteRecord): number => a.epoch - b.epoch || compareByTime(a, b);
 
 export const findLatest = <Write extends WriteRecord>(
@@ -170,11 +181,14 @@ export const findLatest = <Write extends WriteRecord>(
   compare: (a: Write, b: Write) => number,
 ): Write | undefined => writes.toSorted(compare).at(-1);
 
-/** Whether a folder of a project was turned into a volume, and the service would return to the original. */
+/** Whether a project folder was converted to a volume, and the service would return to the original folder. */
 export const isConvertedOriginal = ({ directory, newer }: OlderData): boolean =>
   isHostFolder(directory) && newer.is_project_folder;
 
-/** Names both directories and their ages, without a full stop. Without `now`, the text has times, and stays true. */
+/**
+ * Names both directories and their ages, without a final period. Without `now`, the text has absolute times, so it does
+ * not become outdated.
+ */
 export function describeOlderData({ service, directory, older, newer }: OlderData, now?: Millis): string {
   const formatAge = ({ in_use, last_write }: WriteRecord): string => {
     if (in_use) return 'in use now';
@@ -187,7 +201,10 @@ export function describeOlderData({ service, directory, older, newer }: OlderDat
   return `${service} would get older data from the ${from}, though ${writer} has since used the ${formatDirectory(newer)}${place(newer.node)} (${formatAge(newer)})`;
 }
 
-/** Returns how to stay with the newer data if the stack file cannot say so: a deploy prefers a folder's volume. */
+/**
+ * Returns how to keep the newer data in a project folder that also has a volume. The stack file cannot express that,
+ * because a deploy prefers the volume.
+ */
 export function adviseOnProjectVolume({ older, newer }: OlderData): string[] {
   if (!older?.is_project_folder || !isHostFolder(newer) || older.node === '') return [];
   const ref = shellQuote(`${older.node}:${older.volume}`);

@@ -1,4 +1,7 @@
-/** Recognizes the programs that must have their data directory to themselves. Pure. */
+/**
+ * Recognizes database servers, which need exclusive use of their data directory, from a container's image, command and
+ * environment.
+ */
 import { posix } from 'node:path';
 import { cleanPath } from '../host-paths/entries.js';
 import { POSTGRES_HOME } from '../image/postgres.js';
@@ -6,20 +9,20 @@ import { withoutDigest } from '../image/reference.js';
 
 export interface ServerKind {
   name: string;
-  /** Matches the end of the names of images that run it by default. */
+  /** Matches the repositories of images that run the server by default. */
   images: RegExp;
-  /** The names of its executables. */
+  /** The names of the server's executables. */
   programs: readonly string[];
-  /** Where its images keep the data. */
+  /** Where the server's images keep the data by default. */
   dataPaths: readonly string[];
-  /** The flags and the environment variable that choose another place. */
+  /** The flags and the environment variable that select another data directory. */
   flags?: readonly string[];
   variable?: string;
-  /** A flag that gives it another role, and where it then keeps the data by default. */
+  /** A flag that gives the server another role, and the default data directory of that role. */
   role?: { flag: string; dataPath: string };
-  /** Matches the variables with which its images, and those built from them, create a database. */
+  /** Matches the environment variables with which the server's images, and derived images, initialize a database. */
   setup?: RegExp;
-  /** It often runs without persistence, so several of them on one directory may have worked. */
+  /** The server often runs without persistence, so several instances on one directory may have worked so far. */
   mayBeCache?: true;
 }
 
@@ -96,17 +99,17 @@ export interface ContainerCommand {
 
 export interface DatabaseServer {
   kind: ServerKind;
-  /** In the container. */
+  /** The data directories, as paths in the container. */
   dataPaths: readonly string[];
-  /** The place that a flag or variable chooses, as it is written. */
+  /** The data directory that a flag or variable selects, as written. */
   chosenPath: string | undefined;
-  /** Only its variables tell, which a client may have too. */
+  /** The server was recognized only by environment variables, which a client may have too. */
   isGuess: boolean;
 }
 
 const CLIENT_VARIABLE = /^(PGHOST|(POSTGRES|MYSQL|MARIADB|MONGO|DB)_HOST)=/;
 
-/** Undefined: it runs another program, such as a client from a server's image, or one that is not known. */
+/** Returns undefined if the container runs an unknown program, or a client from a server's image. */
 export function recognizeServer({ image, words, env }: ContainerCommand): DatabaseServer | undefined {
   const commands = splitCommands(words).filter(({ length }) => length > 0);
   const programs = commands.map(findProgram);
@@ -130,7 +133,9 @@ export function recognizeServer({ image, words, env }: ContainerCommand): Databa
   };
 }
 
-/** Other folders below a server's home have archives, dumps or keys, which several servers may share. */
+/**
+ * The data folders below a server's home. Other folders there hold archives, dumps or keys, which servers may share.
+ */
 const DATA_FOLDER = /^((data|pgdata|\d+)(\/(data|pgdata|docker|main))?)?$/;
 
 /** Whether a mount at `target` has the data of a server whose home is `dataPath`. */
@@ -141,7 +146,7 @@ export const isDataTarget = (target: string, dataPath: string): boolean =>
 export const isDatabasePath = (target: string): boolean =>
   SERVERS.some(({ dataPaths, mayBeCache }) => !mayBeCache && dataPaths.some((path) => isDataTarget(target, path)));
 
-/** Splits a command line at the operators of the shell, since servers are often started by `sh -c`. */
+/** Splits a command line at shell operators, since servers are often started by `sh -c`. */
 function splitCommands(words: readonly string[]): string[][] {
   const commands = words
     .join(' ')
@@ -150,15 +155,18 @@ function splitCommands(words: readonly string[]): string[][] {
   return commands.map((command) => command.split(/[\s'"]+/).filter((word) => word !== ''));
 }
 
-/** Programs that only start the next word. */
+/** Programs and shell keywords that only run the next word. */
 const WRAPPER =
   /^(sh|ash|bash|dash|exec|env|tini|dumb-init|.*entrypoint.*|launch_sqlservr\.sh|permissions_check\.sh|then|else|do)$/;
-/** The same, after the name of a user. */
+/** Programs that take a user name, and then run the next word. */
 const USER_SWITCH = /^(gosu|su-exec)$/;
-/** The scripts by which images start their own server. */
+/** The scripts with which images start their own server. */
 const OWN_START = /(^|\/)docker-entrypoint\.sh$|^\/opt\/bitnami\/scripts\/[\w-]+\/run\.sh$/;
 
-/** Undefined: the command leaves that to its image, as with `-c max_connections=200`. */
+/**
+ * Returns the program that a command runs. Returns undefined if the image's default runs, as with `-c
+ * max_connections=200`.
+ */
 function findProgram(command: readonly string[]): string | undefined {
   if (command[0]?.startsWith('-')) return undefined;
   let wrapper = '';

@@ -1,6 +1,6 @@
 /**
- * Decides whether two workloads may use one directory at the same time. The scheduler, the agents, plans and
- * `swarm status` all ask here. Pure.
+ * Decides whether two workloads may use one directory at the same time, so that no second database server starts on the
+ * same files. The scheduler, the agents, deploy plans and `swarm status` all use these rules.
  */
 import { posix } from 'node:path';
 import { shellQuote } from '../../lib/shell-quote.js';
@@ -29,7 +29,7 @@ import {
 } from './directory.js';
 import { isDatabasePath, isDataTarget, recognizeServer, type DatabaseServer } from './servers.js';
 
-/** A task, or the task that a specification would get. */
+/** An existing task, or the task that would be created from a specification. */
 export interface Workload {
   service: string;
   stack: string | undefined;
@@ -39,23 +39,28 @@ export interface Workload {
 }
 
 export interface WorkloadMount extends DirectoryMount {
-  /** It writes for as long as it is up, unlike a job, and no user has allowed a second writer. */
+  /**
+   * The mount is writable, belongs to a long-running task rather than a job, and no user has allowed a second writer.
+   */
   mayConflict: boolean;
-  /** The same, but the volume has `x-shared`. */
+  /** Like `mayConflict`, but the volume is marked `x-shared`. */
   isSharedWriter: boolean;
   isLocalVolume: boolean;
-  /** No other task of its service has the directory. Replicas that do are made for sharing, unless they are servers. */
+  /**
+   * No other task of the service mounts the directory. Replicas that share a directory are assumed to be designed for
+   * that, unless they are database servers.
+   */
   isSoleTask: boolean;
-  /** Where a known server has its data, relative to `directory`. Undefined: not in this mount. */
+  /** Where a recognized server keeps its data, relative to `directory`. Undefined if the data is not in this mount. */
   dataPath: string | undefined;
 }
 
 export interface MountOverlap {
   /**
-   * - `server`: both run the same database server, with its data there.
-   * - `copy`: that is likely, as when one service is a copy of the other, and its program keeps state there.
-   * - `unknown`: nothing tells whether they can share the directory.
-   * - `shared`: they are different programs, one only reads or is a job, or a user has allowed it.
+   * - `server`: both workloads run the same database server, with its data in the directory.
+   * - `copy`: both probably run the same stateful program, e.g. because one service is a copy of the other.
+   * - `unknown`: there is no evidence whether they can share the directory.
+   * - `shared`: sharing is safe. They are different programs, one only reads or is a job, or a user has allowed it.
    */
   verdict: 'server' | 'copy' | 'unknown' | 'shared';
   own: WorkloadMount;
@@ -64,7 +69,7 @@ export interface MountOverlap {
 
 type WorkloadTask = Mounter & Partial<Pick<Task, 'run' | 'job_iteration'>>;
 
-/** `spec`: that of the task's service now, if it is known. */
+/** `spec`: the current specification of the task's service, if known. */
 export function describeWorkload(task: WorkloadTask, spec?: ServiceSpec): Workload {
   const { container_spec: container } = task.spec;
   const labels = spec?.labels ?? task.service_labels;
@@ -98,7 +103,10 @@ function findDataPath({ dataPaths }: DatabaseServer, target: string, { mounts }:
   return path && (isWithin(path, target) ? posix.relative(target, path) : '');
 }
 
-/** Returns the pairs of mounts that lead to the same files. `node`: where both are, for its symbolic links. */
+/**
+ * Returns the pairs of mounts that lead to the same files. `node`: the node of both workloads, to resolve symbolic
+ * links.
+ */
 export function findOverlaps(own: Workload, other: Workload, node?: Node): MountOverlap[] {
   return own.mounts.flatMap((a) =>
     other.mounts.flatMap((b) => {
@@ -115,7 +123,7 @@ function judgeOverlap([own, a]: Side, [other, b]: Side, node: Node | undefined):
   const areServers = own.server?.kind === other.server?.kind && [own, other].some(hasDataMount);
   const verdict = areServers ? judgeServers([own, a], [other, b], node) : judgePrograms([own, a], [other, b], node);
   if (a.mayConflict && b.mayConflict) return verdict;
-  // `x-shared` is often set for the sake of other services.
+  // `x-shared` is often set for the sake of other services, so it does not prove that two servers can share the data.
   return verdict === 'server' ? 'unknown' : 'shared';
 }
 
@@ -139,7 +147,7 @@ function judgePrograms([own, a]: Side, [other, b]: Side, node: Node | undefined)
   if (!sameMessage([x.command, x.args, x.dir], [y.command, y.args, y.dir]))
     return a.dataPath === undefined && b.dataPath === undefined ? 'shared' : 'unknown';
   if (a.target !== b.target || !a.isSoleTask || !b.isSoleTask) return 'unknown';
-  // Within a stack, settings may give two services different roles. A second stack has other settings anyway.
+  // Within a stack, different settings may give two services different roles. Between stacks, settings differ anyway.
   if (own.stack === other.stack)
     return sameMessage(listSettings(x), listSettings(y)) && holdsState([own, a], other, node) ? 'copy' : 'unknown';
   return (a.isLocalVolume && b.isLocalVolume) || holdsState([own, a], other, node) ? 'copy' : 'unknown';
@@ -160,7 +168,10 @@ function resolveLinks(directory: Directory, node: Node | undefined): Directory {
   return real ? parseHostPath(real) : directory;
 }
 
-/** Any tag counts. An image that a deploy has built is named after its stack and service, and tagged by its content. */
+/**
+ * Ignores tags. An image that a deploy has built is named after its stack and service, and tagged by its content, so
+ * two built images match by tag or by service name.
+ */
 function haveSameImage({ image: a }: ContainerSpec, { image: b }: ContainerSpec): boolean {
   const [x, y] = [splitImage(a), splitImage(b)];
   if (builtStackOf(a) === undefined || builtStackOf(b) === undefined) return x.repository === y.repository;
@@ -182,8 +193,8 @@ const listSettings = ({ env, user, mounts, configs, secrets, project_mounts }: C
 ];
 
 /**
- * Directories are often mounted writable for no reason, with code, pages or media. Programs that have another
- * directory to themselves keep their state there.
+ * Whether the program probably keeps its state in the mount. Directories with code, web pages or media are often
+ * mounted writable for no reason. A program that also has a private state directory keeps its state there instead.
  */
 function holdsState([own, { directory, target }]: Side, other: Workload, node: Node | undefined): boolean {
   const isPrivate = (mount: WorkloadMount): boolean =>
@@ -195,12 +206,15 @@ function holdsState([own, { directory, target }]: Side, other: Workload, node: N
   return isStatePath(target) && !isFile && !hasPrivateState;
 }
 
-/** Whether the cluster keeps the two apart. A guess could stop a set-up that works, so it needs the new defaults. */
+/**
+ * Whether the cluster must keep the two workloads apart. The verdict `copy` is a guess that could stop a working setup,
+ * so it counts only if the cluster has opted in to the newer defaults.
+ */
 export const isConflict = ({ verdict }: MountOverlap, cluster: Cluster | undefined): boolean =>
   verdict === 'server' ||
   (verdict === 'copy' && cluster !== undefined && hasDefault(cluster, 'copies_count_as_servers'));
 
-/** Returns what is wrong, without a full stop. `holder` has the directory, and `own` wants it. */
+/** Describes the conflict, without a final period. `holder` uses the directory, and `own` wants to use it. */
 export function describeConflict(own: Workload, holder: Workload, { other }: MountOverlap): string {
   const stack = holder.stack !== undefined && holder.stack !== own.stack ? ` of stack ${holder.stack}` : '';
   const user = holder.service === own.service ? 'another task of the service' : `${holder.service}${stack}`;
@@ -208,7 +222,7 @@ export function describeConflict(own: Workload, holder: Workload, { other }: Mou
   return `${formatDirectory(other.named)} is in use by ${user}, and ${own.service} would be a second ${server} on its files`;
 }
 
-/** Returns the ways to end a conflict. `isStored`: the second service exists already. */
+/** Returns the ways to resolve a conflict. `isStored`: the service of `own` already exists. */
 export function adviseOnConflict(
   own: Workload,
   holder: Workload,

@@ -1,4 +1,7 @@
-/** Which members of a clustered store are available, and so whether another one may stop. Pure. */
+/**
+ * Decides which members of a quorum group are available, and so whether another member may stop. A quorum group
+ * consists of the replicas of a clustered data store, such as etcd, which must stop one at a time.
+ */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
 import { naturalOrder } from '../../lib/human.js';
@@ -12,7 +15,7 @@ import { isTerminal, isWanted } from '../task/state.js';
 import { volumesUsedBy, type VolumeLookup } from '../volume/binding.js';
 import { findQuorumGroup } from './members.js';
 
-/** The parts of the store that these rules read. */
+/** The parts of the cluster state that these rules read. */
 export interface MemberLookup extends VolumeLookup {
   readonly nodes: { get(id: string): Node | undefined };
   readonly services: { get(id: string): Service | undefined; values(): Iterable<Service> };
@@ -25,10 +28,10 @@ export interface QuorumMember {
   name: string;
   service: Service;
   slot: number;
-  /** The task that serves, or else the newest wanted one. */
+  /** The task that serves, or else the newest desired task. */
   task: Task | undefined;
   state: 'available' | MemberWait['state'];
-  /** Set if it lacks nothing but time to be available. */
+  /** When the member becomes available, if it only needs to finish its warm-up time. */
   availableAt?: Millis;
 }
 
@@ -36,15 +39,15 @@ export type UnavailableMember = QuorumMember & { state: MemberWait['state'] };
 
 type MemberStatus = Pick<QuorumMember, 'state' | 'availableAt'>;
 
-/** Users must act on the first three, so they are reported first. */
+/** The most severe state comes first. The first three need a user's action. */
 const SEVERITY: readonly MemberWait['state'][] = ['down', 'stopped', 'not_ready', 'stopping', 'starting'];
 
-/** Returns all members of the service's group, by name. None: the service is in no group. */
+/** Returns all members of the service's quorum group, sorted by name. Empty if the service is in no group. */
 export function listMembers(view: MemberLookup, service: Service, now: Millis): QuorumMember[] {
   return listGroupServices(view, service).flatMap((each) => listSlots(view, each, now));
 }
 
-/** Returns the services of the service's group, by name. */
+/** Returns the services of the service's quorum group, sorted by name. */
 export function listGroupServices(view: MemberLookup, service: Service): Service[] {
   const group = findQuorumGroup(service.spec, view.cluster());
   if (!group) return [];
@@ -55,8 +58,9 @@ export function listGroupServices(view: MemberLookup, service: Service): Service
 }
 
 /**
- * Returns a member that forbids stopping these tasks together. Undefined: they may stop. A task that does not serve may
- * always stop, or no fix could reach a broken store. `stopping`: ids of tasks whose stop is decided, but not stored yet.
+ * Returns an unavailable member that forbids stopping `tasks` together, or undefined if they may stop. A task that does
+ * not serve may always stop, since otherwise no fix could reach a broken data store. `stopping`: the ids of tasks whose
+ * stop is decided, but not committed yet.
  */
 export function findUnavailableMember(
   view: MemberLookup,
@@ -75,7 +79,7 @@ export function findUnavailableMember(
     .sort((a, b) => SEVERITY.indexOf(a.state) - SEVERITY.indexOf(b.state))[0];
 }
 
-/** Whether the store may count on the task, so that its stop would cost a member. */
+/** Whether the data store may rely on the task, so that stopping the task would cost a member. */
 export function servesAsMember(task: Task, view: Pick<MemberLookup, 'nodes'>): boolean {
   if (!isWanted(task) || task.canary || !runsReady(task) || task.status.withdrawn) return false;
   return !isOnLostNode(task, view);
@@ -87,7 +91,7 @@ const isOnLostNode = ({ node_id }: Task, { nodes }: Pick<MemberLookup, 'nodes'>)
 function listSlots(view: MemberLookup, service: Service, now: Millis): QuorumMember[] {
   const all = [...view.tasks.byService(service.id)].filter(({ canary }) => !canary);
   const bySlot = groupBy(all, ({ slot }) => slot);
-  // After a scale-down, the slots that are left may have gaps.
+  // After a scale-down, the remaining slot numbers may have gaps.
   const slots = new Set(all.filter(isWanted).map(({ slot }) => slot));
   for (let slot = 1; slots.size < (service.spec.mode.replicated?.replicas ?? 0); slot++) slots.add(slot);
   return [...slots]
@@ -103,7 +107,7 @@ function listSlots(view: MemberLookup, service: Service, now: Millis): QuorumMem
 function assessSlot(view: MemberLookup, task: Task | undefined, tasks: readonly Task[], now: Millis): MemberStatus {
   if (!task) return { state: 'down' };
   const node = view.nodes.get(task.node_id);
-  // Right after a boot, the status of a task may still be that from before it.
+  // Right after a reboot, a task's status may still be the status from before the reboot.
   if (node?.reboot && node.reboot.state !== 'preparing') return { state: 'stopping' };
   if (isOnLostNode(task, view)) return { state: 'down' };
   const isStopping = (other: Task): boolean =>
@@ -115,7 +119,7 @@ function assessSlot(view: MemberLookup, task: Task | undefined, tasks: readonly 
   if (task.status.unheard) return { state: 'starting' };
   const warmUp = hasCheck(task.spec) ? limits.member_checked_ms : limits.member_unchecked_ms;
   const age = now - parseTime(task.running_since);
-  // A start that lies far in the future means that the clock was set back.
+  // A start time far in the future means that the clock was set back.
   if (!(Math.abs(age) < warmUp)) return { state: 'available' };
   return { state: task.crashes > 0 ? 'not_ready' : 'starting', availableAt: now + warmUp - age };
 }
@@ -126,7 +130,7 @@ function assessIdleTask(task: Task): MemberWait['state'] {
   return state === 'running' || isTerminal(state) || task.crashes > 0 || isPortOverdue(task) ? 'not_ready' : 'starting';
 }
 
-/** A task ends with the one whose network it shares. */
+/** A task stops together with its owner, which is the task whose network namespace it shares. */
 function isOwnerStopping({ owner_task: owner, spec }: Task, view: MemberLookup): boolean {
   if (!owner) return false;
   const service = [...view.services.values()].find((each) => each.spec.name === spec.network_owner);

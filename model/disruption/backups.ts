@@ -1,4 +1,4 @@
-/** Finds the backups for which the tasks of a service stop. Pure. */
+/** Finds the backups that stop the tasks of a service. */
 import type { ServiceSpec } from '../../proto/types.js';
 import { isReproducible } from '../project/mounts.js';
 import { localVolumes } from '../service/local-volumes.js';
@@ -10,14 +10,21 @@ import { firstTaskOf, whyUntracked } from '../volume/policy.js';
 export interface StoppingBackup {
   /** The source of the mount. */
   volume: string;
-  /** "": only on request. */
+  /** "" if the backup only runs on request. */
   schedule: string;
-  /** Whether all tasks stop together. The volumes of a backup set do, and others are backed up one after the other. */
+  /**
+   * Whether all tasks stop together. They do for a backup set. Per-slot or per-node volumes are otherwise backed up in
+   * turn.
+   */
   stopsAll: boolean;
+  /** Whether the volume is part of a backup set: the backup of a whole stack at one moment. */
   isOfSet: boolean;
 }
 
-/** Returns the one that stops the most tasks. `hasRecord`: whether a task has written to this volume of the project. */
+/**
+ * Returns the backup that stops the most tasks. `hasRecord`: whether a task has written to a volume that was filled
+ * with project files.
+ */
 export function findStoppingBackup(
   spec: ServiceSpec,
   hasRecord: (source: string) => boolean = () => false,

@@ -1,15 +1,21 @@
-/** Tells from the specifications of a stack whether one of its services calls another. Pure. */
+/** Infers from the specifications of a stack whether one of its services calls another over the network. */
 import type { ServiceSpec } from '../../proto/types.js';
 
 const NETWORK_PROBE = /https?:\/\/|localhost|127\.0\.0\.1|\/dev\/tcp\/|\b(curl|wget|nc|grpc[-_]health[-_]probe)\b/;
 
-/** Whether its check connects to a port. That of a worker usually looks for a process or a file. */
+/**
+ * Whether the service's health or readiness check connects to a port. A background worker's check usually looks for a
+ * process or a file instead.
+ */
 function probesPort({ task_template: { ready, container_spec: container } }: ServiceSpec): boolean {
   const words = [...(ready?.command ?? []), ...(container.healthcheck?.test ?? [])];
   return Boolean(ready?.path) || NETWORK_PROBE.test(words.join(' '));
 }
 
-/** Whether `caller` names the service as a host in its settings, or waits for it while the service has a port. */
+/**
+ * Whether `caller` mentions `service` as a host in its settings, or depends on `service`, and `service` listens on a
+ * port.
+ */
 export function callsService(caller: ServiceSpec, service: ServiceSpec): boolean {
   if (caller.name === service.name) return false;
   const { env, command, args } = caller.task_template.container_spec;
@@ -17,7 +23,9 @@ export function callsService(caller: ServiceSpec, service: ServiceSpec): boolean
   return (waits && probesPort(service)) || namesHost([...env, ...command, ...args].join('\n'), service);
 }
 
-/** Whether the text has a name of the service in a URL, before a port, or as the value of a setting for a host. */
+/**
+ * Whether the text contains a name or alias of the service in a URL, before a port, or as the value of a host setting.
+ */
 export function namesHost(text: string, { name, task_template: { networks } }: ServiceSpec): boolean {
   const names = [name, ...networks.flatMap(({ aliases }) => aliases)];
   const host = `(?:tasks\\.)?(?:${names.map((each) => each.replace(/\W/g, '\\$&')).join('|')})`;

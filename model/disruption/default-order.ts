@@ -1,4 +1,4 @@
-/** The update order of a service whose user has chosen none. Pure. */
+/** Chooses the update order (start-first or stop-first) of a service whose user has not set one. */
 import { makeUpdateConfig } from '../../proto/blank.js';
 import type { Cluster, ServiceSpec } from '../../proto/types.js';
 import { hasDefault } from '../defaults.js';
@@ -16,16 +16,19 @@ export type RolloutField = (typeof ROLLOUTS)[number];
 
 export interface DefaultOrderFacts {
   cluster: Pick<Cluster, 'spec'>;
-  /** Another service of its stack calls it. */
+  /** Whether another service of the same stack calls the service. */
   isCalled?: boolean;
 }
 
-/** Whether the swarm's defaults let the service update start-first: it is stateless, and somebody waits for its answers. */
+/**
+ * Whether the swarm's defaults let the service update start-first: the service is stateless, and has clients that wait
+ * for its responses.
+ */
 export function suitsStartFirst(spec: ServiceSpec, { cluster, isCalled = false }: DefaultOrderFacts): boolean {
   if (!canOverlap(spec, cluster)) return false;
   if (withAllRoutes(spec).routes.some(leadsToTasks)) return hasDefault(cluster, 'routed_start_first');
   const isPublished = (spec.endpoint_spec?.ports.length ?? 0) > 0;
-  // Without a check, the new task would get connections before it listens.
+  // Without a health or readiness check, the new task would get connections before it listens.
   return (
     hasDefault(cluster, 'called_start_first') &&
     (isPublished || isCalled) &&
@@ -34,10 +37,11 @@ export function suitsStartFirst(spec: ServiceSpec, { cluster, isCalled = false }
   );
 }
 
-/** Whether two tasks of the service on one host would share nothing that only one can have. */
+/** Whether two tasks of the service can run on one host at once, because they need no exclusive resource. */
 export function canOverlap(spec: ServiceSpec, cluster: Pick<Cluster, 'spec'>): boolean {
   const { mounts, devices, project_mounts } = spec.task_template.container_spec;
-  // A deploy binds the volume of a file once a task has written to it. Folders often get data only later.
+  // A single project file counts as state only once a task has written to it: a deploy then adds a policy for its
+  // volume. Folders always count, because they often get their data later.
   const isUnwritten = (source: string): boolean =>
     hasDefault(cluster, 'called_start_first') &&
     !spec.volumes.some((policy) => policy.source === source) &&
@@ -46,7 +50,7 @@ export function canOverlap(spec: ServiceSpec, cluster: Pick<Cluster, 'spec'>): b
   return devices.length === 0 && !writesToHost && !findState(spec, { cluster, isUnwritten });
 }
 
-/** Brokers, caches and stores, which keep their state in memory or in a volume of their image. */
+/** Brokers, caches and data stores, which keep their state in memory or in a volume that their image declares. */
 const STORE_IMAGE =
   /(^|\/)(memcached|rabbitmq|nats|(eclipse-)?mosquitto|emqx|(cp-)?kafka|(cp-)?zookeeper|etcd|consul|vault|minio|meilisearch|typesense|qdrant|neo4j|cassandra|prometheus)(:[^/]*)?$/;
 
@@ -63,8 +67,8 @@ function isSingleton({ mode, task_template: { container_spec: container } }: Ser
 }
 
 /**
- * Returns the update settings that the defaults change. `chosen`: those whose order the user has written. Whoever keeps
- * two versions apart in updates wants that in rollbacks too.
+ * Returns the update and rollback settings that the defaults change. `explicit`: the fields in which the user has set
+ * the order. A user who keeps two versions from overlapping in updates wants the same in rollbacks.
  */
 export function completeOrders(
   spec: ServiceSpec,
@@ -82,7 +86,7 @@ export function completeOrders(
       ]),
     );
   }
-  // Only the tasks of replicated services move.
+  // `order_unset` only matters for moves between nodes, and only the tasks of replicated services move.
   const canRecord = facts.cluster.feature_level >= UNSET_ORDER_LEVEL && spec.mode.replicated;
   return update && !isChosen && canRecord ? { update_config: { ...update, order_unset: true } } : {};
 }

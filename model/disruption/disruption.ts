@@ -1,4 +1,7 @@
-/** Says how an action disrupts a service. The loops that act and the commands that warn all ask here. Pure. */
+/**
+ * Assesses how an action, such as an update or a backup, disrupts a service. Both the loops that carry out actions and
+ * the commands that warn about them use this assessment.
+ */
 import type { ServiceSpec } from '../../proto/types.js';
 import { leadsToTasks } from '../route/ports.js';
 import { withAllRoutes } from '../route/service-routes.js';
@@ -11,12 +14,12 @@ export type DisruptiveAction = ReplacingAction | StoppingAction;
 
 export interface ServiceDisruption {
   /**
-   * - `none`: no task that serves is affected.
-   * - `start_first`: each task stops after its successor serves.
-   * - `rolling`: tasks stop first, while others serve.
-   * - `one_member`: one member of a clustered store is down at a time.
-   * - `held`: no task serves for a time, and the proxy holds the requests to its routes.
-   * - `outage`: no task serves for a time, or a store loses its majority.
+   * - `none`: no serving task is affected.
+   * - `start_first`: each task stops only after its replacement serves.
+   * - `rolling`: some tasks stop before their replacements start, while other tasks serve.
+   * - `one_member`: one member of a clustered data store (such as etcd) is down at a time.
+   * - `held`: no task serves for a time, and the proxy queues the requests to the service's routes.
+   * - `outage`: no task serves for a time, or a clustered data store loses its quorum.
    */
   kind: 'none' | 'start_first' | 'rolling' | 'one_member' | 'held' | 'outage';
   reason: DisruptionReason;
@@ -26,9 +29,11 @@ export interface DisruptionFacts extends OrderFacts {
   servingTasks: number;
   /** How many of the serving tasks the action stops. */
   affectedTasks: number;
-  /** For a stopping action: how many members of the store it stops, in all its services. Default: `affectedTasks`. */
+  /**
+   * For a stopping action: how many members of the data store stop, across all its services. Default: `affectedTasks`.
+   */
   affectedMembers?: number;
-  /** How many members the store should have, in all its services. Default: 3. */
+  /** How many members the data store should have, across all its services. Default: 3. */
   members?: number;
 }
 
@@ -41,7 +46,7 @@ const STOP_REASONS = {
 
 const isStopping = (action: DisruptiveAction): action is StoppingAction => action in STOP_REASONS;
 
-/** For a stopping action, `facts.exclusion` gives the reason in more detail. */
+/** For a stopping action, `context.exclusion` can give a more specific reason. */
 export function assessDisruption(
   spec: ServiceSpec,
   action: DisruptiveAction,
@@ -58,7 +63,7 @@ export function assessDisruption(
     return { kind: down >= members / 2 ? 'outage' : down > 1 ? 'rolling' : 'one_member', reason };
   }
   if (Math.min(affectedTasks, readBatchSize(spec, action)) < servingTasks) return { kind: 'rolling', reason };
-  // A node is gone for longer than a request is held, and a restore stops the service itself.
+  // A node stays away for longer than the proxy queues a request, and a restore stops the service itself.
   const isHeld = action !== 'node_stop' && action !== 'restore' && holdsRequests(spec);
   return { kind: isHeld ? 'held' : 'outage', reason };
 }

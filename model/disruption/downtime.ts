@@ -1,4 +1,4 @@
-/** Turns the assessment of a disruption into the forecast that users get, with a way to avoid it. Pure. */
+/** Forecasts the downtime that an action causes for a service, and suggests a way to avoid it. */
 import { millisToNanos } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
@@ -11,7 +11,7 @@ import { assessDisruption, isDowntime, type DisruptionFacts, type DisruptiveActi
 import { looksClustered } from './members.js';
 import { findState, type DisruptionReason } from './order.js';
 
-/** What users do, each with its effect on tasks. `drain` and `reboot` are for the tasks that get no successor. */
+/** Maps each user action to its effect on tasks. `drain` and `reboot` apply to the tasks that get no replacement. */
 const ACTIONS = {
   update: 'update',
   rollback: 'rollback',
@@ -40,7 +40,7 @@ export type DowntimeRemedy =
   | 'same_dump';
 
 export interface DowntimeFacts extends DisruptionFacts {
-  /** No node has room for a successor beside the old task. */
+  /** No node has room for a replacement beside the old task. */
   lacksRoom?: boolean | undefined;
   /** The tasks stay on a drained node until its deadline stops them. */
   isAtDeadline?: boolean | undefined;
@@ -48,7 +48,7 @@ export interface DowntimeFacts extends DisruptionFacts {
   schedule?: string | undefined;
 }
 
-/** Undefined: the service, or the store to which it belongs, keeps serving. */
+/** Returns undefined if the service, or the clustered data store to which it belongs, keeps serving. */
 export function forecastDowntime(
   spec: ServiceSpec,
   action: DowntimeAction,
@@ -76,7 +76,10 @@ export function forecastDowntime(
   };
 }
 
-/** A start-first update that would replace all tasks at once lets only one at a time stop first. */
+/**
+ * Returns the context for a start-first update that has to stop tasks first for lack of room. If the update would
+ * replace all tasks at once, it stops only one task at a time.
+ */
 function withoutRoom(spec: ServiceSpec, action: DowntimeAction, facts: DowntimeFacts): DowntimeFacts {
   const config = action === 'rollback' ? spec.rollback_config : spec.update_config;
   const state = findState(spec, facts);
@@ -87,6 +90,7 @@ function withoutRoom(spec: ServiceSpec, action: DowntimeAction, facts: DowntimeF
   };
 }
 
+/** Returns the longest time, in nanoseconds, for which the proxy queues a request while no task serves. */
 function findLongestHold({ routes }: ServiceSpec): number {
   const most = millisToNanos(limits.route_hold_ms);
   const holding = routes.filter((route) => leadsToTasks(route) && !route.hold_off);
@@ -104,12 +108,12 @@ function chooseRemedy(
   if (facts.members && facts.members < 3) return 'more_members';
   if (action === 'volume_move' || action === 'restore' || code === 'pod') return undefined;
   if (action === 'drain' || action === 'reboot') return code === 'no_other_node' ? 'other_node' : undefined;
-  // A rollback takes its settings from the earlier version, which nobody can change.
+  // A rollback takes its settings from the earlier version, which the user cannot change.
   if (action === 'rollback') return code === 'no_room' ? 'room' : undefined;
   if (facts.servingTasks > 1) return 'parallelism';
   if (code === 'no_room') return 'room';
   const state = findState(spec, facts);
-  // On another node, the port is free. But the clients of the old node would not find it there.
+  // The port is free on another node, but the clients of the old node would not find the task there.
   if (state?.code === 'host_port') return 'ingress_port';
   if (facts.exclusion) return undefined;
   if (facts.lacksRoom) return state ? undefined : 'room_and_start_first';
@@ -126,6 +130,6 @@ function chooseOrderRemedy(
     const latest = { spec: { ...cluster.spec, defaults: LATEST_DEFAULTS } };
     if (suitsStartFirst(spec, { cluster: latest })) return 'latest_defaults';
   }
-  // Without a check, the old task would stop as soon as the new process exists.
+  // Without a health or readiness check, the old task would stop as soon as the new process exists.
   return spec.routes.some(leadsToTasks) || hasCheck(spec.task_template) ? 'start_first' : 'check_and_start_first';
 }

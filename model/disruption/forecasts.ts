@@ -1,4 +1,4 @@
-/** Asks the managers what an action will take down. Those of an older version name nothing. */
+/** Asks the managers which services an action will take down. Managers of an older version report none. */
 import type { Nanos } from '../../lib/clock.js';
 import { SwarmError } from '../../lib/errors.js';
 import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
@@ -8,7 +8,7 @@ import type { ClusterAccess } from '../cluster-access.js';
 import { isJob } from '../service/mode.js';
 import { findStoppingBackup } from './backups.js';
 
-/** Whether the action itself is refused is decided when it is stored. */
+/** Returns no downtimes if the preview is refused: whether the action is allowed is decided when it is submitted. */
 export async function awaitDowntimes(preview: Promise<{ downtimes: ServiceDowntime[] }>): Promise<ServiceDowntime[]> {
   try {
     return (await preview).downtimes;
@@ -18,7 +18,7 @@ export async function awaitDowntimes(preview: Promise<{ downtimes: ServiceDownti
   }
 }
 
-/** `drainTime`: until the deadline, if there is one. */
+/** `drainTime`: the time until the drain's deadline, if it has one. */
 export const forecastDrain = (
   { cluster, call }: ClusterAccess<'previewDrain'>,
   { id }: Pick<Node, 'id'>,
@@ -42,10 +42,12 @@ export async function forecastServiceChange(
   return awaitDowntimes(cluster.preview(request, call));
 }
 
-/** With more replicas than this, some always serve beside a smaller batch. */
+/** With more replicas than this, and a smaller batch size, some replicas always keep serving. */
 const MANY_REPLICAS = 100;
 
-/** A preview places every task of the service, which a large one should not wait for without a reason. */
+/**
+ * A cheap check that avoids a preview. A preview schedules every task of the service, which is slow for large services.
+ */
 function mayCauseDowntime({ spec, before, isRollback }: ServiceChange): boolean {
   if (isJob(spec)) return false;
   if (findStoppingBackup(spec)) return true;

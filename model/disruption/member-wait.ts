@@ -1,4 +1,7 @@
-/** Words for an action that waits for a member of a clustered store. Pure. */
+/**
+ * Messages for an action that waits for an unavailable member of a clustered data store (such as etcd), so that the
+ * store keeps its quorum.
+ */
 import type { MemberWait } from '../../proto/gen/swarm/v1/MemberWait.js';
 import type { Service, Task } from '../../proto/types.js';
 import { isUpdating } from '../service/update-state.js';
@@ -17,20 +20,20 @@ const STATES: Readonly<Record<MemberWait['state'], string>> = {
 /** Whether the wait may last until a user acts. */
 export const isMemberBroken = ({ state }: Awaited): boolean => state !== 'starting' && state !== 'stopping';
 
-/** Returns the wait of one of the tasks, if there is any. */
+/** Returns the member that one of the tasks waits for, if any. */
 export function findMemberWait(tasks: Iterable<Task>): MemberWait | undefined {
   for (const task of tasks) if (task.awaited_member && isWanted(task)) return task.awaited_member;
   return undefined;
 }
 
-/** Returns "quorum member etcd.2, which is down". */
+/** Returns for example "quorum member etcd.2, which is down". */
 export const describeMemberWait = ({ name, state }: Awaited): string => `quorum member ${name}, which ${STATES[state]}`;
 
-/** Adds how to force the action, unless the wait ends by itself. `advice`: a sentence. */
+/** Describes the wait, and appends `advice` (a sentence on how to force the action) unless the wait ends by itself. */
 export const explainMemberWait = (wait: Awaited, advice: string): string =>
   `${describeMemberWait(wait)}${isMemberBroken(wait) ? `. ${advice}` : ''}`;
 
-/** For an update or a rollback of the service. A rebalance can wait. */
+/** Only an update or a rollback can be forced. A rebalance just waits. */
 export const adviseForcedUpdate = (service: Service): string =>
   isUpdating(service)
     ? `To go on without it, and risk the quorum, use "swarm service update --ignore-quorum ${service.spec.name}"`

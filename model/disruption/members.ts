@@ -1,4 +1,7 @@
-/** Recognizes the members of a clustered store, such as etcd or a replica set of MongoDB. Pure. */
+/**
+ * Recognizes quorum groups: the tasks that form a clustered data store, such as etcd or a MongoDB replica set, and must
+ * therefore stop one at a time.
+ */
 import type { Cluster, ServiceSpec } from '../../proto/types.js';
 import { hasDefault } from '../defaults.js';
 import { STACK_LABEL } from '../labels.js';
@@ -6,13 +9,16 @@ import { localVolumes } from '../service/local-volumes.js';
 import { isNamedBySlot, type Mounter } from '../volume/names.js';
 
 export interface QuorumGroup {
-  /** The same for all services of the store, and for no others. */
+  /** Identifies the group across all its services. */
   key: string;
-  /** For people: the value of `x-quorum`, or the name of the service. */
+  /** The display name: the value of `x-quorum`, or the name of the service. */
   name: string;
 }
 
-/** Undefined: the tasks of the service are no members. A guess could slow a set-up that works, so it needs the defaults. */
+/**
+ * Returns undefined if the service is in no group. Without `x-quorum`, the group is a guess that could slow down a
+ * working setup, so the guess applies only if the cluster has opted in to the newer defaults.
+ */
 export function findQuorumGroup(
   spec: ServiceSpec,
   cluster: Pick<Cluster, 'spec'> | undefined,
@@ -42,7 +48,7 @@ export function looksClustered(spec: ServiceSpec): boolean {
 
 export const GROUP_NAME_FORM = 'a name of up to 63 letters, digits, "_" and "-", other than true and false';
 
-/** In a file or a flag, true and false could not be told from a name. */
+/** "true" and "false" are excluded, because a file or a flag could not distinguish them from booleans. */
 export const isGroupName = (name: string): boolean =>
   /^[a-z0-9][\w-]{0,62}$/i.test(name) && !/^(true|false)$/i.test(name);
 

@@ -1,4 +1,4 @@
-/** Decides whether the successor of a task starts before that task stops. Pure. */
+/** Decides whether the replacement of a task starts before the old task stops, and why. */
 import type { Cluster, Mount, ServiceSpec } from '../../proto/types.js';
 import { mayHaveData } from '../host-paths/binds.js';
 import { findQuorumGroup } from './members.js';
@@ -8,31 +8,31 @@ export type ReplacingAction = 'update' | 'rollback' | 'move';
 
 export interface DisruptionReason {
   code:
-    | 'configured' // the order in the specification
-    | 'default' // the user has written no order
-    | 'pod' // it shares a network namespace with other tasks
-    | 'volume' // two tasks must not write to `subject` at once
-    | 'folder' // the same for a folder of the host
-    | 'host_port' // `subject` is published in host mode
-    | 'member' // it is a member of the store `subject`
-    | 'not_ready' // the old task is not ready, and its successor may never be either
-    | 'no_room' // no node has room for the successor beside the old task
+    | 'configured' // the specification sets the order
+    | 'default' // the user has set no order
+    | 'pod' // the task shares a network namespace with other tasks
+    | 'volume' // two tasks must not write to the volume `subject`
+    | 'folder' // two tasks must not write to the host folder `subject`
+    | 'host_port' // the port `subject` is published in host mode
+    | 'member' // the task is a member of the clustered data store `subject`
+    | 'not_ready' // the old task is not ready, and its replacement may never be
+    | 'no_room' // no node has room for the replacement beside the old task
     | 'no_other_node' // no other node can run the task
-    | 'no_successor' // the tasks stop without one, and new ones start on other nodes
-    | 'deadline' // that of a drain stops the task before its move has ended
-    | 'data_on_node' // `subject`, a volume or a folder, keeps the task on its node
-    | 'volume_move' // `subject` is copied to another node
-    | 'restore' // its stack stops while the data is put in place
-    | 'backup'; // `subject` is backed up by the method stop
+    | 'no_successor' // the tasks stop first, and new ones start on other nodes
+    | 'deadline' // a drain's deadline stops the task before it has moved
+    | 'data_on_node' // the volume or folder `subject` ties the task to its node
+    | 'volume_move' // the volume `subject` is copied to another node
+    | 'restore' // the task's stack stops while its data is restored
+    | 'backup'; // `subject` is backed up with the method `stop`
   subject?: string;
 }
 
-/** What the specification cannot tell about the task that is replaced. */
+/** What the decision needs to know in addition to the specification. */
 export interface OrderFacts {
   cluster: Pick<Cluster, 'spec'> | undefined;
-  /** Why the two tasks cannot run at once, whatever the order. */
+  /** Set if the two tasks cannot run at once, regardless of the configured order. */
   exclusion?: DisruptionReason | undefined;
-  /** Whether the volume has only files of the project, which no task has written. */
+  /** Whether a volume contains only deployed project files, which no task has modified. */
   isUnwritten: (source: string) => boolean;
 }
 
@@ -47,11 +47,12 @@ export function decideOrder(spec: ServiceSpec, action: ReplacingAction, facts: O
   const isStartFirst = config?.order === 'start_first';
   if (isStartFirst || config?.order_unset === false) return { isStartFirst, reason: { code: 'configured' } };
   const state = findState(spec, facts);
-  // Two tasks of one version may overlap. For two versions, the swarm's defaults have decided when they were stored.
+  // In a move, both tasks have the same version, so they may overlap. For updates and rollbacks, the swarm's defaults
+  // were already applied when the specification was stored.
   return { isStartFirst: !state && action === 'move', reason: state ?? { code: 'default' } };
 }
 
-/** Returns what two tasks of the service could not both have. Undefined: the service is stateless. */
+/** Returns a resource that two tasks of the service cannot both have. Returns undefined if the service is stateless. */
 export function findState(spec: ServiceSpec, { cluster, isUnwritten }: OrderFacts): DisruptionReason | undefined {
   const { network_owner: owner, container_spec: container } = spec.task_template;
   if (owner !== '') return { code: 'pod', subject: owner };

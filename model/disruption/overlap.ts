@@ -1,4 +1,7 @@
-/** Points from a failed update to its order, since a lock that the old task holds can cause such a failure. Pure. */
+/**
+ * Suggests the order stop-first after a failed start-first update: a lock that the old task holds can cause the
+ * failure.
+ */
 import type { Service, Task } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 import { taskReason, type TaskReason } from '../reasons.js';
@@ -9,7 +12,7 @@ const WAITS: readonly (TaskReason | undefined)[] = ['never_ready', 'port_overdue
 const hasWaitedOrExited = ({ status }: Task): boolean =>
   WAITS.includes(taskReason(status)) || (status.state === 'failed' && taskReason(status) === undefined);
 
-/** Returns a sentence if a task of the paused update has failed while the old task of its slot kept running. */
+/** Returns advice if a task of the paused update has failed while the old task of its slot kept running. */
 export function adviseOnOverlap({ spec, update_status: status }: Service, tasks: Iterable<Task>): string | undefined {
   if (status?.state !== 'paused' || spec.update_config?.order !== 'start_first') return undefined;
   const all = [...tasks];

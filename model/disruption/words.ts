@@ -1,4 +1,6 @@
-/** The line that announces a downtime. The managers may be newer, and send codes that are not listed here. */
+/**
+ * Formats the warning that announces a downtime. The managers may be newer, and send codes that are not listed here.
+ */
 import { nanosToMillis } from '../../lib/clock.js';
 import { counted } from '../../lib/format.js';
 import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
@@ -69,12 +71,13 @@ const REMEDIES: Phrases<DowntimeRemedy> = {
 const phrase = (phrases: Partial<Phrases<string>>, code: string, downtime: ServiceDowntime): string | undefined =>
   Object.hasOwn(phrases, code) ? phrases[code]?.(downtime) : undefined;
 
+/** Describes how long the proxy queues requests while the service is down. */
 function describeHold({ hold, has_published_ports }: ServiceDowntime): string {
   const wait = `Its routes' requests wait for up to ${Math.round(nanosToMillis(hold) / 1000)} s`;
   return has_published_ports ? `${wait}, but connections to its published ports fail` : wait;
 }
 
-/** Such as "Downtime: shop_db is down during the update: its only task stops first, since …". */
+/** Returns for example "Downtime: shop_db is down during the update: its only task stops first, since …". */
 export function describeDowntime(downtime: ServiceDowntime): string {
   const { service, action, kind, reason, remedy, members, stopped_tasks: down } = downtime;
   const why = phrase(REASONS, reason, downtime);
@@ -86,7 +89,10 @@ export function describeDowntime(downtime: ServiceDowntime): string {
   ].join('. ');
 }
 
-/** Returns the field for the JSON of a plan or a result. Without downtime, there is none. */
+/**
+ * Returns the `downtimes` field for the JSON output of a plan or a result. The field is omitted if there is no
+ * downtime.
+ */
 export function encodeDowntimes(downtimes: readonly ServiceDowntime[]): { downtimes?: object[] } {
   const entries = downtimes.map((downtime) => {
     const { service, action, kind, reason, subject } = downtime;

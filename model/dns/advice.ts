@@ -1,7 +1,11 @@
 import type { DnsName } from '../../proto/gen/swarm/v1/DnsName.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 
-/** Returns a sentence on why visitors of the name may not reach the nodes, and what to do. "": they do, or soon will. */
+/**
+ * Explains why visitors of a DNS name may not reach the nodes, and what to do. Returns "" if they reach the nodes, or
+ * soon will. The state `foreign` means that the name has records which the swarm did not create, and `kept` that the
+ * swarm manages the name.
+ */
 export function nameAdvice({ name, state, detail }: DnsName): string {
   const take = `"swarm dns take ${shellQuote(name)}"`;
   if (state === 'foreign') return `${name} has ${detail}, which stay. To replace them, use ${take}`;

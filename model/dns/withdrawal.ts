@@ -1,4 +1,6 @@
-/** When a node that leaves on purpose may stop without visitors being led to it. */
+/**
+ * Decides when a node that leaves on purpose (e.g. for a reboot) may stop, so that DNS no longer sends visitors to it.
+ */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { formatWait } from '../../lib/format.js';
 import type { DnsZone, Node } from '../../proto/types.js';
@@ -9,7 +11,10 @@ interface View {
   dnsZones: { values(): Iterable<DnsZone> };
 }
 
-/** Returns why the node must not stop yet. It need not wait for an address that stays: a shared one, or the last. */
+/**
+ * Returns why the node must not stop yet. The node need not wait for an address that stays published: one that a
+ * working node shares, or the last address.
+ */
 export function dnsWait(view: View, node: Node, now: Millis): string | undefined {
   const zones = [...view.dnsZones.values()].filter(({ status }) => status.addresses.length > 0);
   if (zones.length === 0) return undefined;

@@ -1,21 +1,26 @@
-/** Finds the features of a table in messages. */
+/**
+ * Detects which versioned features a protobuf message uses. Each feature has a level, and only versions of swarmd with
+ * at least that feature level understand it.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { codec, fieldsOf } from '../../proto/messages.js';
 import { FEATURES, type Feature } from './table.js';
 
-/** A field that identifies a feature, or leads to one that does. */
+/** A field that indicates a feature, or whose message contains such a field. */
 interface Step {
   field: string;
   type: string;
   isMap: boolean;
-  /** What the field reads as if it is not set. */
+  /** The field's value when it is not set. */
   blank: unknown;
   indicators: { feature: Feature; value: string | undefined }[];
 }
 
 export class Features {
   readonly #table: readonly Feature[];
-  /** By message. Every write of the store is searched, so fields that lead to no feature are never visited. */
+  /**
+   * A cache by message type. Every write to the store is searched, so fields that lead to no feature are never visited.
+   */
   readonly #steps = new Map<string, readonly Step[]>();
 
   constructor(table: readonly Feature[]) {
@@ -26,7 +31,10 @@ export class Features {
     return this.#table.some((feature) => feature.level > level);
   }
 
-  /** Returns the features above `level` in `message`, highest level first. `type`: its name in the .proto files. */
+  /**
+   * Returns the features above `level` that `message` uses, highest level first. `type`: the message's name in the
+   * .proto files.
+   */
   above(level: number, type: string, message: object): Feature[] {
     if (!this.existAbove(level)) return [];
     const used = new Set(this.#usedIn(type, message));
@@ -68,10 +76,10 @@ export class Features {
   }
 }
 
-/** Those of this version. */
+/** The features that this version knows. */
 export const knownFeatures = new Features(FEATURES);
 
-/** Returns the values of a field. None if it is not set, which means that it would not be sent. */
+/** Returns the values of a field. An unset field, which would not be sent on the wire, has none. */
 function valuesOf(message: object, { field, isMap, blank }: Step): unknown[] {
   const value: unknown = Reflect.get(message, field);
   if (value === undefined || value === null) return [];
@@ -80,6 +88,9 @@ function valuesOf(message: object, { field, isMap, blank }: Step): unknown[] {
   return isDeepStrictEqual(value, blank) ? [] : [value];
 }
 
-/** Returns the full name of a type that a field of `message` uses. A type within the message takes precedence. */
+/**
+ * Returns the full name of a type that a field of `message` uses. A type that is nested in the message takes
+ * precedence.
+ */
 export const typeOf = (message: string, type: string): string =>
   Object.keys(fieldsOf(`${message}.${type}`)).length > 0 ? `${message}.${type}` : type;

@@ -1,20 +1,22 @@
 /**
- * The features that not every version knows. Each new kind of object, and each new field or value of a specification,
- * needs a row here: table.test.ts fails without it. Managers and the scheduler do the rest (manager/cluster/features).
+ * The features that not every version knows. Each version has a feature level, and a feature can be used once all
+ * managers have reached the feature's level. Each new kind of object, and each new field or value of a specification,
+ * needs a row here: table.test.ts fails without it. Managers and the scheduler enforce the levels
+ * (manager/cluster/features).
  */
 
 export interface Feature {
   /** For users, in a sentence such as "cannot use x-canary". */
   readonly name: string;
-  /** The FEATURE_LEVEL (lib/version.ts) of the first release that has it. */
+  /** The FEATURE_LEVEL (lib/version.ts) of the first release that has the feature. */
   readonly level: number;
   /**
-   * How to recognize it, by names of the .proto files: a field that is set ("ServiceSpec.canary"), a value of an
-   * enumeration ("PortConfig.protocol=quic"), or a kind of object, which is a field of `Change` ("Change.route"). A
-   * field stands for everything below it.
+   * How to recognize the feature, by names from the .proto files: a field that is set ("ServiceSpec.canary"), a value
+   * of an enum ("PortConfig.protocol=quic"), or a kind of object, which is a field of `Change` ("Change.route"). A
+   * field includes everything nested in it.
    */
   readonly indicators: readonly string[];
-  /** Users do not ask for it, and lose nothing that they rely on if an older caller drops it. */
+  /** Users do not request the feature, and lose nothing that they rely on if an older caller drops it. */
   readonly mayBeDropped?: true;
 }
 
@@ -94,7 +96,7 @@ export const FEATURES: readonly Feature[] = [
     ),
   },
   {
-    // Tasks have no indicator: they must still get to older nodes, which run them as they always did.
+    // Tasks have no indicator: they must still be sent to older nodes, which run them as before.
     name: 'the confinement of tasks',
     level: 9,
     indicators: ['Service.confinement', 'ServiceRevision.confinement', 'StackRevision.confinements'],
@@ -234,57 +236,73 @@ export const ROLES_LEVEL = 6;
 export const ROUTES_LEVEL = 7;
 /** From this level on, a proxy applies the rules of routes, and shows maintenance pages. */
 export const ROUTE_RULES_LEVEL = 10;
-/** From this level on, a node keeps the marks of volumes, and stores suspect backups apart from the good ones. */
+/**
+ * From this level on, a node keeps the marks of volumes (ids that identify the authoritative copy), and stores suspect
+ * backups apart from the good ones.
+ */
 export const MARKS_LEVEL = 8;
 /** From this level on, the leader records each time that the swarm had no leader. */
 export const OUTAGES_LEVEL = 9;
-/** From this level on, a release has a name, and is judged by its routes' answers and by its first minutes. */
+/** From this level on, a release has a name, and is checked by its routes' HTTP responses and by its first minutes. */
 export const FAULTS_LEVEL = 9;
-/** From this level on, a task says whether the role `deploy` has caused it, and its node checks such a task. */
+/** From this level on, a task says whether the role `deploy` has deployed it, and its node checks such a task. */
 export const CONFINEMENT_LEVEL = 9;
 /** From this level on, a volume belongs to the stack that has created it, and removed stacks reserve their routes. */
 export const OWNERS_LEVEL = 21;
 /** From this level on, the heartbeat period grows with the cluster from 100 nodes on. */
 export const HEARTBEAT_BUDGET_LEVEL = 21;
-/** From this level on, the store records whether workers have got the password of a backup target. */
+/** From this level on, the store records whether workers have received the password of a backup target. */
 export const PASSWORDS_LEVEL = 9;
-/** From this level on, a node keeps the lines of its tasks, and searches them. */
+/** From this level on, a node keeps the log lines of its tasks, and searches them. */
 export const KEPT_LOGS_LEVEL = 9;
-/** Nodes remove the builds that are no longer needed. */
+/** From this level on, nodes remove the built images that are no longer needed. */
 export const CLEANING_LEVEL = 9;
 /** From this level on, a node that cannot pull an image gets a copy from another node. */
 export const PULLS_LEVEL = 17;
 /** From this level on, a node reports its boot id, and the leader prepares reboots. */
 export const REBOOT_LEVEL = 10;
-/** From this level on, a restore can go back to a moment. */
+/** From this level on, a restore can go back to a point in time. */
 export const MOMENTS_LEVEL = 11;
 /** From this level on, the store records that the test of a restore has failed. */
 export const RESTORE_TESTS_LEVEL = 11;
-/** From this level on, a node stores base backups, and the log of a database. */
+/** From this level on, a node stores base backups, and the write-ahead log (WAL) of a database. */
 export const ARCHIVE_LEVEL = 11;
-/** From this level on, a node says which sources of bind mounts it has, and the store knows where tasks have written. */
+/**
+ * From this level on, a node reports which sources of bind mounts it has, and the store knows where tasks have written.
+ */
 export const HOST_PATHS_LEVEL = 12;
 /** From this level on, a node reports the anonymous volumes of its tasks. */
 export const ANONYMOUS_VOLUMES_LEVEL = 12;
-/** Nodes probe their paths to each other. */
+/** From this level on, nodes probe the network paths to each other. */
 export const PATHS_LEVEL = 12;
-/** No field indicates it. An older node would reject such a task, and an older manager would not keep it from that node. */
+/**
+ * No field indicates this feature. An older node would reject such a task, and an older manager would not keep the task
+ * off that node.
+ */
 export const FOREIGN_TEMPLATES = { name: 'the templates of other programs ("{{ name }}")', level: 12 };
-/** No field indicates it. An older manager would refuse the holder all stacks of the pattern. */
+/**
+ * No field indicates this feature. An older manager would refuse the user access to all stacks that match the pattern.
+ */
 export const STACK_PATTERNS = { name: 'a pattern in --stack', level: 17 };
-/** From this level on, a deploy sends the files of its project along. */
+/** From this level on, a deploy uploads the files of its project. */
 export const PROJECT_FILES_LEVEL = 12;
 /** From this level on, a swarm can encrypt all its networks. */
 export const ENCRYPTION_LEVEL = 12;
 /** From this level on, a node records and checks how far the WAL of a database reaches. */
 export const VERIFIED_LEVEL = 13;
-/** From this level on, a service that loses its confinement records which hosts the role `deploy` has given it. */
+/**
+ * From this level on, a service that is no longer restricted by the role `deploy` records which hosts that role has
+ * given it.
+ */
 export const UNAPPROVED_HOSTS_LEVEL = 13;
 /** From this level on, the record of a volume says which programs have mounted it where. */
 export const PURPOSES_LEVEL = 13;
 /** From this level on, a node keeps the backups that a stack's backup set names. */
 export const BACKUP_SETS_LEVEL = 13;
-/** From this level on, tasks get quick checks. An older manager would drop the field that asks for them. */
+/**
+ * From this level on, tasks get quick checks (health checks ahead of their interval). An older manager would drop the
+ * field that asks for them.
+ */
 export const QUICK_CHECKS_LEVEL = 16;
 /** From this level on, tasks wait for their routed ports. An older manager would hide such a task from its peers. */
 export const PORT_CHECKS_LEVEL = 16;
@@ -296,9 +314,11 @@ export const SOURCES_LEVEL = 17;
 export const STANDBY_LEVEL = 14;
 /** From this level on, the leader can promote a lagging standby. */
 export const FORCED_FAILOVER_LEVEL = 15;
-/** From this level on, revisions say which files their folders want, and a node can return a folder to them. */
+/**
+ * From this level on, a revision records the files of its project folders, and a node can roll a folder back to them.
+ */
 export const FOLDER_VERSIONS_LEVEL = 16;
-/** From this level on, a rollback skips the run of a migration that is no job. An older leader would start it. */
+/** From this level on, a rollback skips the run of a migration that is not a job. An older leader would start it. */
 export const MIGRATION_SERVICES_LEVEL = 17;
 /** From this level on, the routes that a deploy moves wait for its tasks. */
 export const FORMER_ROUTES_LEVEL = 17;
@@ -314,7 +334,7 @@ export const HOST_REACHABLE_LEVEL = 19;
 export const UNSET_ORDER_LEVEL = 20;
 /** From this level on, the images of HAProxy and restic are pinned, and a proxy can start from a copy. */
 export const SYSTEM_IMAGES_LEVEL = 21;
-/** From this level on, a task says for which member of a clustered store its stop waits. */
+/** From this level on, a task records which member of a clustered data store its stop waits for. */
 export const QUORUM_LEVEL = 20;
 /** From this level on, every manager relays the coded facts of a node's network report. An older one drops them. */
 export const CODED_FACTS_LEVEL = 21;

@@ -1,4 +1,6 @@
-/** Whether ufw or firewalld keeps visitors from the proxy's ports, and which command lets them in. */
+/**
+ * Detects whether ufw or firewalld blocks the reverse proxy's ports for visitors, and which command opens the ports.
+ */
 import { groupBy } from '../../lib/group-by.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { isPrivateAddress } from '../dns/addresses.js';
@@ -15,7 +17,7 @@ import {
 
 export type FirewallName = 'ufw' | 'firewalld';
 
-/** The commands whose output is needed. Together they cost a small part of one run of firewall-cmd or ufw. */
+/** The commands whose output is analyzed. Together they are much cheaper than one run of firewall-cmd or ufw. */
 export const LISTING_COMMANDS = {
   nft: ['nft', '--terse', 'list', 'table', 'inet', FIREWALLD_TABLE],
   iptables: ['iptables', '--wait', '-S'],
@@ -23,24 +25,24 @@ export const LISTING_COMMANDS = {
   routes: ['ip', 'route', 'show', 'default'],
 } as const;
 
-/** "": the command is missing, or has failed. */
+/** The output of each command, or "" if the command is missing or has failed. */
 export type HostListings = Record<keyof typeof LISTING_COMMANDS, string>;
 
 export interface BlockedPorts {
   firewall: FirewallName;
-  /** firewalld's zone for visitors. Undefined: the default zone, or ufw. */
+  /** The firewalld zone that applies to visitors. Undefined for the default zone, and for ufw. */
   zone: string | undefined;
   ports: number[];
-  /** A rule refuses them before one that is added could accept them. Somebody has closed them on purpose. */
+  /** An explicit rule refuses the ports before an added rule could accept them, so they were closed on purpose. */
   isDenied: boolean;
-  /** Where a balancer or a VPN gets through: "at eth1", "from 10.0.0.0/16". */
+  /** Where a load balancer or a VPN can still get through: "at eth1", "from 10.0.0.0/16". */
   exceptions: string[];
-  /** Somebody reaches one of the proxy's ports. So an administrator has already chosen whom to let in. */
+  /** Some clients can reach one of the proxy's ports, so an administrator has already chosen whom to let in. */
   isPartlyOpen: boolean;
 }
 
 const UFW_RULES = 'ufw-user-input';
-/** No visitor arrives at the loopback, the bridges of the engine, or the devices of overlay networks. */
+/** Visitors never arrive on the loopback, the engine's bridges, or the devices of overlay networks. */
 const INTERNAL_DEVICE = /^(lo|docker(0|_gwbridge|[*+])|br-([0-9a-f]{12}|[*+])|sw-([0-9a-f]{4,}|[*+])|wg-swarm)$/;
 const EXCEPTIONS_SHOWN = 3;
 
@@ -55,13 +57,14 @@ function findActiveFirewalls({
   return iptables.includes(` -j ${UFW_RULES}\n`) ? [...active, ['ufw', ofIptables]] : active;
 }
 
-/** Whether the listings show the rules of a firewall that we know. */
+/** Whether the listings contain the rules of ufw or firewalld. */
 export const showsFirewall = (listings: Pick<HostListings, 'nft' | 'iptables'>): boolean =>
   findActiveFirewalls(listings).length > 0;
 
 /**
- * Visitors are expected at the interface of the default route. There, a rule for the port itself opens it also if it
- * names only some senders. The rules cannot tell whether visitors come by another interface or from a private network.
+ * Visitors are expected on the interface of the default route. On that interface, a rule for the specific port counts
+ * as opening the port even if it allows only some sources. The rules cannot tell whether visitors come through another
+ * interface, or from a private network.
  */
 export function findBlockedPorts(listings: HostListings): BlockedPorts[] {
   const keepExternal = (names: string[]): string[] => [...new Set(names)].filter((one) => !INTERNAL_DEVICE.test(one));
@@ -69,7 +72,7 @@ export function findBlockedPorts(listings: HostListings): BlockedPorts[] {
     keepExternal([...listing.matchAll(pattern)].map(([, name = '']) => name));
   const addressed = listDevices(listings.addresses, /^\d+: (\S+)/gm);
   const routed = listDevices(listings.routes, / dev (\S+)/g);
-  // A name that no rule has leads to the default zone.
+  // No rule matches the interface name "", so it leads to the default zone.
   const expected = [routed, addressed].find((devices) => devices.length > 0) ?? [''];
 
   return findActiveFirewalls(listings).flatMap(([firewall, ruleset]) => {
@@ -88,7 +91,10 @@ export function findBlockedPorts(listings: HostListings): BlockedPorts[] {
   });
 }
 
-/** `refused`: the traces at the expected interfaces. A public sender that may use all ports is a node or a person. */
+/**
+ * `refused`: the traces on the expected interfaces. A public source that may use all ports is a node or an
+ * administrator rather than a load balancer, so it is not listed.
+ */
 function listExceptions(ruleset: FirewallRuleset, port: number, others: string[], refused: PacketTrace[]): string[] {
   const senders = new Set(refused.flatMap(({ trustedSenders }) => trustedSenders));
   const devices = others.filter((device) => {
@@ -110,7 +116,10 @@ function explainRefusal(name: FirewallName, trace: PacketTrace): Pick<BlockedPor
   return { zone, isDenied: zone !== undefined && !passed.some((chain) => isAllowChain(chain, zone)) };
 }
 
-/** Returns a line for sh that opens the ports now, and for later boots. A reload would drop the engine's rules. */
+/**
+ * Returns a shell command that opens the ports now and permanently. It avoids a reload, which would drop the engine's
+ * rules.
+ */
 export function formatOpenCommand({
   firewall,
   zone,
@@ -124,13 +133,13 @@ export function formatOpenCommand({
 
 const formatZoneFlag = (zone: string | undefined): string[] => (zone ? [`--zone=${shellQuote(zone)}`] : []);
 
-/** Returns "firewalld blocks TCP 80 and 443, except at eth1". */
+/** Returns for example "firewalld blocks TCP 80 and 443, except at eth1". */
 export function describeBlockedPorts({ firewall, ports, exceptions }: BlockedPorts): string {
   const shown = [...exceptions.slice(0, EXCEPTIONS_SHOWN), ...(exceptions.length > EXCEPTIONS_SHOWN ? ['more'] : [])];
   return `${firewall} blocks TCP ${ports.join(' and ')}${shown.length > 0 ? `, except ${shown.join(' and ')}` : ''}`;
 }
 
-/** Returns the end of a sentence. */
+/** Returns how to open the ports, as the end of a sentence. */
 export function adviseOnBlockedPorts(blocked: Omit<BlockedPorts, 'exceptions' | 'isPartlyOpen'>): string {
   const run = `"${formatOpenCommand(blocked)}" as root on that host`;
   if (!blocked.isDenied) return `run ${run}`;

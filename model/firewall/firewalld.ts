@@ -1,12 +1,14 @@
-/** The names in firewalld's rules. They are no interface of firewalld, so only this file knows them. */
+/**
+ * The names in the rules that firewalld generates. They are not a public interface, so only this file depends on them.
+ */
 
 export const FIREWALLD_TABLE = 'firewalld';
-/** The engine puts its bridges there, whatever their names. */
+/** The zone into which the Docker Engine puts all its bridges, whatever their names. */
 export const ENGINE_ZONE = 'docker';
 
 /**
- * Returns the zone whose input a chain begins to filter: `filter_IN_public`, from 2.5 on `filter_IN_public_to_HOST`,
- * and with the back end iptables `IN_public`.
+ * Returns the zone of a zone's top-level input chain. The chain is named `filter_IN_public`, `filter_IN_public_to_HOST`
+ * since firewalld 2.5, or `IN_public` with the iptables backend.
  */
 export const parseZoneChain = (chain: string): string | undefined =>
   /^(?:filter_)?IN_(?!policy_|allow-host-ipv6)(.+?)(?:_to_HOST)?$/.exec(chain)?.[1];

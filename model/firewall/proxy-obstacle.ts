@@ -1,4 +1,4 @@
-/** What blocked ports mean for the routes that a proxy serves. */
+/** Decides whether the ports that a firewall blocks affect the routes of a node's reverse proxy. */
 import { capital } from '../../lib/human.js';
 import type { ProxyObstacle } from '../../proto/gen/swarm/v1/ProxyObstacle.js';
 import type { Route } from '../../proto/types.js';
@@ -9,7 +9,7 @@ import { adviseOnBlockedPorts, describeBlockedPorts, type BlockedPorts } from '.
 /** Returns null if the routes use none of the ports. */
 export function judgeBlockedPorts(found: readonly BlockedPorts[], routes: readonly Route[]): ProxyObstacle | null {
   const { http, https } = LISTEN_PORTS;
-  // With TLS, port 80 only redirects, and answers the CA. A certificate that is missing has a problem of its own.
+  // With TLS, port 80 only serves redirects and ACME challenges. A missing certificate is reported separately.
   const needed: number[] = [...new Set(routes.map(({ tls }) => (tls === 'none' ? http : https)))];
   const used = [http, ...needed];
   const blocked = found

@@ -1,10 +1,10 @@
 /**
- * Reads the input chains of nftables and iptables, and follows a visitor's first packet through them. The kernel's
- * rules hold what zones, services, profiles and rich rules amount to, and listing them is cheap.
+ * Parses the input chains of nftables and iptables, and simulates a visitor's first packet through them. The kernel's
+ * rules show the combined effect of zones, services, profiles and rich rules, and listing them is cheap.
  */
 
 export interface VisitorPacket {
-  /** The interface at which it arrives. */
+  /** The interface on which the packet arrives. */
   device: string;
   /** A TCP port of the host. */
   port: number;
@@ -13,9 +13,9 @@ export interface VisitorPacket {
 type Condition =
   | { kind: 'device'; pattern: string; isNegated: boolean }
   | { kind: 'port'; ranges: string[]; isNegated: boolean }
-  /** Only some senders meet it. */
+  /** Matches only packets from these senders. */
   | { kind: 'source'; senders: string }
-  /** The first packet of a TCP connection never meets it. */
+  /** Never matches the first packet of a TCP connection. */
   | { kind: 'never' }
   | { kind: 'unknown' };
 
@@ -27,25 +27,30 @@ interface Rule {
 }
 
 export interface FirewallRuleset {
-  /** Without the rules that only log, count or mark. */
+  /** The rules of each chain, without those that only log, count or mark. */
   chains: ReadonlyMap<string, readonly Rule[]>;
-  /** The chain at which packets for the host begin. */
+  /** The chain at which packets for the host enter. */
   input: string;
   acceptsByDefault: boolean;
 }
 
 export interface PacketTrace {
-  /** All ports are open at this device, or a rule for this port accepts it, at least from some senders. */
+  /**
+   * Whether all ports are open on the interface, or a rule for this port accepts the packet, at least from some
+   * senders.
+   */
   isAccepted: boolean;
-  /** The senders to which a rule opens all ports, as it names them. They may be nodes, administrators or balancers. */
+  /** The senders to which a rule opens all ports, as written in the rule: nodes, administrators or load balancers. */
   trustedSenders: string[];
-  /** The chains that the packet has entered, in that order. */
+  /** The chains that the packet has entered, in order. */
   entered: string[];
-  /** Those that it has passed to their end. A rule that is appended to one of them takes effect. */
+  /** The chains that the packet has traversed to their end. A rule appended to such a chain would take effect. */
   passed: string[];
 }
 
-/** What is certain of the rules that have led to a chain. */
+/**
+ * The conditions of the rules that have led to a chain: whether one names the port, and to which senders they apply.
+ */
 interface Path {
   namesPort: boolean;
   senders: string | undefined;
@@ -55,11 +60,11 @@ interface Path {
 /** The kernel refuses deeper jumps. */
 const DEPTH_MAX = 16;
 
-/** Where a condition cannot be judged, a rule that accepts counts, and one that refuses does not. */
+/** If a condition cannot be evaluated, an accepting rule is assumed to match, and a refusing rule is assumed not to. */
 export function tracePacket({ chains, input, acceptsByDefault }: FirewallRuleset, packet: VisitorPacket): PacketTrace {
   const trace: PacketTrace = { isAccepted: false, trustedSenders: [], entered: [], passed: [] };
 
-  /** Returns whether the packet can come back from the chain. */
+  /** Returns whether the packet can return from the chain. */
   function walk(chain: string, before: Path): boolean {
     if (before.depth > DEPTH_MAX) return true;
     if (before.senders === undefined) trace.entered.push(chain);
@@ -89,7 +94,7 @@ export function tracePacket({ chains, input, acceptsByDefault }: FirewallRuleset
   return trace;
 }
 
-/** Returns the interfaces that rules name. A name may end with a wildcard, and the host need not have it now. */
+/** Returns the interfaces that rules mention. A name may end with a wildcard, and the interface need not exist. */
 export const listNamedDevices = ({ chains }: FirewallRuleset): string[] =>
   [...chains.values()]
     .flat()
@@ -111,7 +116,7 @@ function excludes(condition: Condition, { device, port }: VisitorPacket): boolea
 const NEVER: Condition[] = [{ kind: 'never' }];
 const UNKNOWN: Condition[] = [{ kind: 'unknown' }];
 
-/** Both programs have these matches. `value` may be a list with commas. */
+/** The matches that both nftables and iptables have. `value` may be a comma-separated list. */
 const MATCHES = {
   device: (pattern, isNegated) => [{ kind: 'device', pattern, isNegated }],
   port: (value, isNegated) =>
@@ -149,7 +154,7 @@ const NFT_SYNTAX: Syntax = [
   [/\bmeta nfproto ()(ipv4)/g, 'always'],
 ];
 
-/** Reads the output of `nft list table`. Returns undefined if the table filters no input. */
+/** Parses the output of `nft list table`. Returns undefined if the table has no input filter chain. */
 export function parseNftTable(listing: string): FirewallRuleset | undefined {
   const chains = new Map<string, Rule[]>();
   let base: Omit<FirewallRuleset, 'chains'> | undefined;
@@ -192,7 +197,7 @@ const IPTABLES_VERDICTS = new Map<string, Verdict>([
   ['RETURN', { kind: 'return' }],
 ]);
 
-/** Reads the output of `iptables -S`. A target such as LOG is read as a chain without rules. */
+/** Parses the output of `iptables -S`. A target such as LOG is treated as a chain without rules. */
 export function parseIptables(listing: string): FirewallRuleset {
   const chains = new Map([...listing.matchAll(/^-[NP] (\S+)/gm)].map(([, name = '']): [string, Rule[]] => [name, []]));
   const rules = listing.replace(/ --comment (?:"(?:\\.|[^"\\])*"|\S+)/g, '');

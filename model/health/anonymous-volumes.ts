@@ -1,6 +1,6 @@
 /**
- * Names the services that collect data in an anonymous volume. That is a note, and no alert: nothing has failed, and it
- * can wait until the morning, since the data outlasts its task.
+ * Returns notes for `swarm status` about services that write data to an anonymous volume. This is not an alert: nothing
+ * has failed, and it is not urgent, since the volume outlives its task.
  */
 import { groupBy } from '../../lib/group-by.js';
 import { someOf } from '../../lib/some-of.js';

@@ -1,13 +1,13 @@
-/** The rules about backups of stacks, of volumes, and of the managers' state. */
+/** The health rules for backups of stacks, of volumes, and of the managers' state. */
 import { parseTime } from '../../lib/clock.js';
 import type { BackupProblem } from '../volume/backup-health.js';
 import type { Facts, Finding } from './problem.js';
 
 export interface BackupState {
-  /** "stack shop", "volume shop_data" or "the managers" */
+  /** What is backed up, as it appears in titles: "stack shop", "volume shop_data" or "the managers". */
   of: string;
   problems: readonly BackupProblem[];
-  /** The last time at which something happened to it. */
+  /** When the backed-up object's record last changed. */
   changedAt: string;
 }
 
@@ -25,7 +25,10 @@ const TITLES: Record<BackupProblem['kind'], (of: string) => string> = {
   'not restored': (of) => `${of} was not restored after the loss of its node`,
 };
 
-/** The cause is only a detail, since it may quote the output of a dump. */
+/**
+ * Creates the rule for one kind of problem. The cause goes only into `detail`, which is not sent in alerts, because it
+ * may quote the output of a dump.
+ */
 export const backupRule =
   (kind: BackupProblem['kind']) =>
   ({ of, problems, changedAt }: BackupState, { now }: Facts): Finding | undefined => {

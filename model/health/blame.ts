@@ -1,7 +1,7 @@
 /**
- * Decides what a trouble is blamed on, and so what users are advised. Evidence comes before suspicion: the last change
- * is named, and its rollback offered, only if no lost node and no other external cause explains the trouble, and
- * nothing has happened to the service's data since.
+ * Decides what a group of related problems is attributed to, and so what users are advised. Evidence comes before
+ * suspicion: the last change is mentioned, and its rollback offered, only if no lost node or other external cause
+ * explains the problems, and the service's data has not changed since.
  */
 import { formatSpan } from '../../lib/format.js';
 import { groupBy } from '../../lib/group-by.js';
@@ -19,13 +19,14 @@ import { orGoBack, wayBackFrom } from './way-back.js';
 
 export interface Blame {
   title: string;
-  /** What was changed before. */
+  /** Describes the change that preceded the problem. */
   before?: string | undefined;
   advice: string;
+  /** The rollback to offer, if any. */
   wayBack: WayBack | null;
 }
 
-/** `problems`: all of the trouble, with `lead` first. */
+/** `problems`: all problems of the group, with `lead` (the most informative one) first. */
 export function blameOf(lead: Traced, problems: readonly Traced[], facts: Facts): Blame {
   if (lead.rule.topic === 'lost') return ofLoss(lead, problems, facts);
   if (lead.external) return ofExternal(lead, lead.external, problems, facts);
@@ -39,7 +40,7 @@ export function blameOf(lead: Traced, problems: readonly Traced[], facts: Facts)
       advice: [advice, ...(suspectsChange ? describeFormerData(change, facts) : [])].join('. '),
       wayBack: null,
     };
-  // A service in a crash loop goes on to back off for a while after the cause has ended.
+  // A service in a crash loop stays in backoff for a while after the external cause has ended.
   if (facts.wasExplained?.(changeKeyOf(subject, facts))) return { title, advice, wayBack: null };
   const service = suspectsChange ? facts.view.services.get(subject.id) : undefined;
   const before = changeBefore(lead, facts);
@@ -74,6 +75,6 @@ function ofExternal(lead: Traced, cause: ExternalCause, problems: readonly Trace
   return { title: `${causeText(cause, facts)}, and ${lead.title}`, advice, wayBack: null };
 }
 
-/** Whether the problem of a service has a known cause that is outside it, and lasts. */
+/** Whether a service's problem has a known, lasting cause outside the service. */
 export const isExplained = ({ subject, rule, cause, external }: Traced): boolean =>
   subject.kind === 'service' && rule.topic !== 'https' && !isChangeKey(cause) && external?.kind !== 'killed';

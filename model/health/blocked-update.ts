@@ -1,4 +1,6 @@
-/** An update that cannot finish hurts nobody yet, since the old tasks serve. So no other rule notices it. */
+/**
+ * The health rule for an update that cannot finish. The old tasks still serve, so no other rule notices such an update.
+ */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { cut } from '../../lib/cut.js';
 import type { Task } from '../../proto/types.js';
@@ -14,7 +16,7 @@ import type { Facts, Finding } from './problem.js';
 import { hasNoPlace, type ServiceState } from './slots.js';
 import { earliest, REASON_BYTES_MAX, seeWhyNowhere } from './tasks.js';
 
-/** Until then, another task may be about to free its room. */
+/** How long an update must be blocked to count. Until then, another task may be about to free its resources. */
 const PATIENCE: Millis = 60_000;
 
 export function findBlockedUpdate(state: ServiceState, facts: Facts): Finding | undefined {
@@ -22,7 +24,7 @@ export function findBlockedUpdate(state: ServiceState, facts: Facts): Finding | 
   return found && !isOfFailedDeploy(state, facts) ? found : undefined;
 }
 
-/** Such a deploy is a problem of its own, with the reason. */
+/** A failed deploy is reported as a problem of its own, with the reason. */
 function isOfFailedDeploy({ service }: ServiceState, { view }: Facts): boolean {
   const deploy = view.stackRevisions.byStack(service.spec.labels[STACK_LABEL] ?? '').at(-1);
   return (
@@ -46,7 +48,7 @@ function findAwaitedMember({ service }: ServiceState, { view, now }: Facts): Fin
 function findUnplacedSuccessor({ service, slots }: ServiceState, facts: Facts): Finding | undefined {
   const waiting = slots.flatMap(({ state, task: serving, tasks }) => {
     const next = tasks.at(-1);
-    // The replacement for a drain belongs to the problem of its node.
+    // The replacement of a task on a drained node is reported with that node instead.
     if (state !== 'up' || !next || next === serving || !isWanted(next) || next.replaces !== '') return [];
     const isOverdue = facts.now - parseTime(next.created_at) >= PATIENCE;
     const isBlocked = hasNoPlace(next) || isKeptFromData(next, facts);

@@ -1,4 +1,4 @@
-/** The rules in plain words, for those who want to know what they will be told. */
+/** A description of each health rule, for users who want to know which alerts they can get. */
 import { formatSpan } from '../../lib/format.js';
 import { limits } from '../../lib/limits.js';
 import type { Incident } from '../../proto/types.js';
@@ -94,9 +94,9 @@ export interface DescribedRule {
   code: string;
   group: Group;
   severity: Incident['severity'];
-  /** What is wrong. */
+  /** The condition that the rule detects. */
   text: string;
-  /** How long that must last before an alert, such as "30 seconds". */
+  /** How long the condition must last before an alert, such as "30 seconds". */
   waits: string;
 }
 

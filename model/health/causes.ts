@@ -1,4 +1,8 @@
-/** Puts the problems that have one cause together. */
+/**
+ * Root cause analysis for alerts and `swarm status`. Traces each problem that the health rules have found to its cause,
+ * such as a lost node, a dependency that is down or the last deploy, and groups the problems that share a cause. An
+ * incident is the stored record of such a group, for which an alert was raised.
+ */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
 import { mapInSteps, type Steps } from '../../lib/slices.js';
@@ -16,42 +20,51 @@ import { keyOf, type Facts, type Problem } from './problem.js';
 import type { Survey } from './rules.js';
 import { isOnLostNode, type ServiceState } from './slots.js';
 
-/** Nodes that are lost within this time are lost together. */
+/** Nodes that are lost within this time count as one event. */
 const TOGETHER: Millis = 30_000;
-/** What begins to fail within these times belongs to the loss of a node that it can have needed, or to a deploy. */
+/**
+ * A service that starts failing within these times is attributed to the loss of a node that it may need, or to a
+ * deploy.
+ */
 const AFTER_LOSS: Millis = 2 * 60_000;
 const AFTER_DEPLOY: Millis = 15 * 60_000;
-/** The clients of a service may fail this much sooner than the managers know that it is away. */
+/** The clients of a service may fail this long before the managers notice that the service is gone. */
 const NOTICED: Millis = 15_000;
-/** A service that lacks tasks, and whose tasks fail, has one failure in two stages. */
+/** The rule topics "too few tasks" and "tasks fail". In one service, they are two stages of the same failure. */
 const STAGES = ['tasks', 'failures'];
-/** The problems of a node that keep tasks from starting there, and those that break its paths. */
+/**
+ * The rule codes of node problems that keep tasks from starting there, and of those that break the node's network
+ * paths.
+ */
 const STOP_STARTS = ['disk_exhausted', 'runtime_unavailable', 'engine_rules_missing'];
 const BREAK_PATHS = ['route_diverted', 'firewall_refused'];
-/** For a fault of a node, its other problems that explain the fault. */
+/** For each fault of a node, the other problems of that node that would explain it. */
 const BEHIND_FAULT: Record<string, readonly string[]> = {
   network_failed: STOP_STARTS,
   daemon_failing: ['manager_unreachable', 'disk_exhausted'],
 };
 
 export interface Traced extends Problem {
-  /** The problem that explains it, and the one that explains that, and so on. */
+  /** The problem that explains this one, then the problem that explains that one, and so on to the root cause. */
   behind: readonly Problem[];
-  /** What has happened around its service, if that explains it. */
+  /** The event outside the service that explains the problem, if any. */
   external: ExternalCause | undefined;
-  /** The key of a problem of a node or a backup, of an external cause, or of the last change of a service or stack. */
+  /**
+   * The key of the root cause: a problem of a node or a backup, an external cause, or the last change of a service or
+   * stack.
+   */
   cause: string;
 }
 
-/** One cause with all that it hurts. */
+/** All problems that share one cause. */
 export interface Trouble {
-  /** Undefined: it has none yet. */
+  /** Undefined if no incident has been opened for the group yet. */
   incident: Incident | undefined;
-  /** Those that no other explains come first. */
+  /** Root causes come first. */
   problems: readonly Traced[];
 }
 
-/** Finds the cause of each problem. Those that no other explains come first. */
+/** Finds the cause of each problem. Root causes come first in the result. */
 export function* trace(found: Survey, facts: Facts): Steps<Traced[]> {
   const tracer = new Tracer(found, facts);
   const traced = yield* mapInSteps(found.problems, (problem) => tracer.trace(problem));
@@ -59,8 +72,8 @@ export function* trace(found: Survey, facts: Facts): Steps<Traced[]> {
 }
 
 /**
- * A problem stays with the incident that has taken it in, even when its cause is gone or no longer evident. Each open
- * incident has a trouble, also if it has no problems at present.
+ * Groups problems by cause. A problem stays with its incident, even when its cause is gone or no longer evident. Every
+ * open incident gets a group, even if it currently has no problems.
  */
 export function troublesOf(traced: readonly Traced[], facts: Facts): Trouble[] {
   const incidents = [...facts.view.incidents.values()];
@@ -69,7 +82,7 @@ export function troublesOf(traced: readonly Traced[], facts: Facts): Trouble[] {
     incidents.flatMap((incident) => incident.causes.map((cause) => ({ cause, incident }))),
     ({ cause }) => cause,
   );
-  // The problems of a service without another cause belong together, also when the deploy before them is long past.
+  // A service's problems that have no other cause belong together, even if the preceding deploy is long past.
   const byService = new Map<string, Incident>();
   for (const { subject, key, cause } of traced) {
     const incident = byProblem.get(key);
@@ -78,7 +91,8 @@ export function troublesOf(traced: readonly Traced[], facts: Facts): Trouble[] {
   const groups = groupBy(traced, (problem) => {
     const root = problem.behind.at(-1) ?? problem;
     const ofCause = (byCause.get(problem.cause) ?? []).map(({ incident }) => incident);
-    // Each such database has its own remedy, which an earlier incident of several databases would hide.
+    // Each database that cannot fail over has its own remedy, which an earlier incident of several databases would
+    // hide.
     if (isBlockedFailover(root)) return ofCause.at(-1) ?? problem.cause;
     const known = [problem, ...problem.behind].find(({ key }) => byProblem.has(key));
     if (known) return byProblem.get(known.key) ?? problem.cause;
@@ -92,7 +106,10 @@ export function troublesOf(traced: readonly Traced[], facts: Facts): Trouble[] {
   ];
 }
 
-/** What begins after an incident was told, and is not explained by it, is a new failure. It needs its own message. */
+/**
+ * A problem that begins after an incident was reported, and that the incident does not explain, is a new failure. It
+ * needs its own alert.
+ */
 function isPartOf({ problems, created_at }: Incident, { subject, rule, since }: Problem, { times }: Facts): boolean {
   if (since <= parseTime(created_at) + times.delay) return true;
   return STAGES.includes(rule.topic) && STAGES.some((topic) => problems.includes(keyOf(subject, topic)));
@@ -102,7 +119,7 @@ class Tracer {
   readonly #found: Survey;
   readonly #facts: Facts;
   readonly #bySubject: ReadonlyMap<string, readonly Problem[]>;
-  /** One problem for each lost node, the earliest first. */
+  /** One problem for each lost node, earliest first. */
   readonly #losses: readonly Problem[];
   readonly #lossByNode: ReadonlyMap<string, Problem>;
   /** One problem for each service that has no task because of its node or its data. */
@@ -143,13 +160,16 @@ class Tracer {
     const state = subject.kind === 'service' ? this.#found.services.get(subject.id) : undefined;
     if (!state || ![...STAGES, 'requests'].includes(rule.topic)) return undefined;
     const own = externalCauseOf(state, this.#facts);
-    // That one task has no node does not explain why others fail.
+    // An unschedulable task does not explain why other tasks fail.
     if (own && (rule.topic === 'tasks' || own.kind === 'cannot_start')) return own;
     const service = this.#stopped.find((other) => this.#follows(problem, other, parseTime(other.updated_at)));
     return service && { kind: 'stopped', service };
   }
 
-  /** Whether an unchanged service began to fail soon after the time `at`, when one that it may need went away. */
+  /**
+   * Whether the problem's service, without having been changed, began to fail soon after `other` went away at the time
+   * `at`, and may depend on `other`.
+   */
   #follows({ subject, since, rule }: Problem, other: Service, at: Millis): boolean {
     const service = this.#found.services.get(subject.id)?.service;
     if (!service || service === other || rule.code === 'out_of_memory') return false;
@@ -169,6 +189,7 @@ class Tracer {
     return last ? parseTime(last.created_at) : -Infinity;
   }
 
+  /** Returns the problem that directly explains `problem`, if any. */
   #explanationOf(problem: Problem): Problem | undefined {
     const { kind, id } = problem.subject;
     const disk = problem.rule.code === 'manager_unreachable' ? this.#ofNode(id, ['disk_exhausted']) : undefined;
@@ -184,16 +205,17 @@ class Tracer {
       );
       return first === own ? undefined : first;
     }
-    // What stops several proxies is nearly always one thing, such as an image that cannot be pulled.
+    // Several failed proxies nearly always have one cause, such as an image that cannot be pulled.
     if (problem.rule.topic === 'proxy') return this.#firstWith(problem);
-    // Hosts that need the same command were set up alike. Any other command must not be hidden.
+    // Hosts that need the same firewall command were set up alike. A different command must not be hidden.
     if (problem.rule.topic === 'visitors') return this.#firstWith(problem, ({ advice }) => advice === problem.advice);
-    // One firewall or router breaks the paths of many nodes.
+    // One firewall or router can break the paths of many nodes.
     if (problem.rule.topic === 'paths') return this.#obstacleToPathsOf(id) ?? this.#firstWith(problem);
     if (isHostFault(problem)) return this.#behindFault(problem);
-    // An authority that is down hurts all sites in the same way.
+    // A certificate authority that is down affects all sites in the same way.
     if (isOfCertificate(problem)) return this.#firstCertificateWith(problem);
-    // The same nodes are missing for all volumes. Any other doubt has its own remedy, which must not be hidden.
+    // The same nodes are missing for all volumes. Every other data problem has its own remedy, which must not be
+    // hidden.
     if (problem.rule.code === 'volume_unanswered') return this.#firstWith(problem);
     if (isDoubt(problem)) return problem.rule.topic === 'split' ? this.#doubtAbout(id) : undefined;
     if (isBlockedFailover(problem)) return this.#doubtAbout(id);
@@ -217,7 +239,7 @@ class Tracer {
     );
   }
 
-  /** Returns the wrong clock that locks a node out: its own, or this manager's. */
+  /** Returns the problem of a wrong clock that locks the node out: the node's own clock, or this manager's. */
   #clockAgainst(nodeId: string): Problem | undefined {
     const { view, measured } = this.#facts;
     const clock = [nodeId, measured.clocks?.ownId ?? '']
@@ -231,14 +253,17 @@ class Tracer {
     return this.#bySubject.get(keyOf({ kind: 'node', id }))?.find(({ rule }) => codes.includes(rule.code));
   }
 
-  /** Probes can only guess at a cause. A node at either end may know it, unless small packets pass. */
+  /**
+   * Path probes can only guess at a cause. A node at either end may report the cause, unless small packets still get
+   * through.
+   */
   #obstacleToPathsOf(id: string): Problem | undefined {
     const broken = this.#facts.view.nodes.get(id)?.description?.paths?.broken ?? [];
     const ends = broken.flatMap(({ node_id, carried }) => (carried > 0 ? [] : [id, node_id]));
     return ends.flatMap((end) => this.#ofNode(end, BREAK_PATHS) ?? [])[0];
   }
 
-  /** Hosts are usually set up alike, so one mistake shows on many. */
+  /** Hosts are usually set up alike, so one mistake shows on many of them. */
   #behindFault(problem: Problem): Problem | undefined {
     const cause = this.#ofNode(problem.subject.id, BEHIND_FAULT[problem.rule.code] ?? []);
     if (cause) return cause;
@@ -256,7 +281,7 @@ class Tracer {
     return first === problem ? undefined : first;
   }
 
-  /** Returns why it is not certain where the volume's data is. */
+  /** Returns the problem that makes the location of a volume's data uncertain. */
   #doubtAbout(id: string): Problem | undefined {
     return this.#bySubject.get(keyOf({ kind: 'volume', id }))?.find(({ rule }) => rule.topic === 'data');
   }
@@ -282,7 +307,7 @@ class Tracer {
     return this.#lossByNode.get(nodeId);
   }
 
-  /** A slot's task is on a lost node, or it has found no other place since, or its data is there. */
+  /** Finds a lost node that has a slot's task, had its last scheduled task, or has its data. */
   #lossOfTasks(serviceId: string): Problem | undefined {
     for (const { state, task, tasks } of this.#found.services.get(serviceId)?.slots ?? []) {
       if (state !== 'lost' && state !== 'awaits_data') continue;
@@ -293,7 +318,7 @@ class Tracer {
     return undefined;
   }
 
-  /** A slot's task waits on a node that cannot start containers, or has found no other place than that node. */
+  /** Finds a node that cannot start containers, and on which a slot's task waits or was last scheduled. */
   #findRuntimeFault({ slots }: ServiceState): Problem | undefined {
     return slots
       .filter(({ state }) => state === 'starting' || state === 'slow' || state === 'no_place')
@@ -310,7 +335,10 @@ class Tracer {
     return undefined;
   }
 
-  /** Most services do not declare what they need. It is likely to be in their stack, or in one of their networks. */
+  /**
+   * Finds a node that was lost shortly before the problem. Most services do not declare their dependencies, but these
+   * are likely in the same stack or network.
+   */
   #lossBefore({ since }: Problem, service: Service): Problem | undefined {
     const changedAt = this.#changedAt(service);
     const circles = circlesOf(service);
@@ -320,6 +348,7 @@ class Tracer {
     });
   }
 
+  /** Returns the scopes (see `listScopes`) of the services that had tasks on a lost node. */
   #reachOf(loss: Problem): ReadonlySet<string> {
     const known = this.#reach.get(loss);
     if (known) return known;
@@ -341,7 +370,7 @@ class Tracer {
         )[0];
   }
 
-  /** A stack gets no backup set while the node of one of its volumes is lost. */
+  /** A stack cannot be backed up as a whole while the node of one of its volumes is lost. */
   #lossOfSet({ subject, rule }: Problem): Problem | undefined {
     if (rule.topic !== 'backup') return undefined;
     const volumes = [...this.#facts.view.volumes.values()].filter(({ stacks }) => stacks.includes(subject.id));
@@ -362,7 +391,10 @@ class Tracer {
     return changeKeyOf(isOfDeploy ? { kind: 'stack', id: deploy.stack } : subject, this.#facts);
   }
 
-  /** Whether the service has got a version in another way than by a deploy. Rollbacks may be part of one. */
+  /**
+   * Whether the service was updated after `time` other than by a deploy. Rollbacks are ignored: they may be part of a
+   * deploy.
+   */
   #isChangedSince(serviceId: string, time: string): boolean {
     const history = this.#facts.view.serviceRevisions.byService(serviceId);
     const last = history.findLast(({ cause }) => cause === 'updated' || cause === 'auto_updated');
@@ -377,13 +409,14 @@ class Tracer {
 const isDoubt = ({ rule }: Problem): boolean => rule.topic === 'data' || rule.topic === 'split';
 const isBlockedFailover = ({ rule }: Problem): boolean => rule.code === 'failover_blocked';
 const isHostFault = ({ rule }: Problem): boolean => FAULT_CODES.some((code) => code === rule.code);
-/** The text of a host's fault begins with its title, which names the node. */
+/** Compares the texts without their titles, because a title names the node. */
 const isSameFault = (a: Problem, b: Problem): boolean =>
   a.rule === b.rule && a.advice === b.advice && a.text.slice(a.title.length) === b.text.slice(b.title.length);
 const isLoss = ({ rule }: Problem): boolean => rule.topic === 'lost';
-/** Such a problem may last for weeks, and says nothing about the tasks of its service. */
+/** A certificate problem may last for weeks, and says nothing about the tasks of its service. */
 const isOfCertificate = ({ rule }: Problem): boolean => rule.topic === 'https';
 
+/** Returns the scopes in which a service may have undeclared dependencies: itself, its stack and its networks. */
 function circlesOf({ id, spec }: Service): string[] {
   const stack = spec.labels[STACK_LABEL];
   const networks = spec.task_template.networks.map(({ target }) => `network/${target}`);

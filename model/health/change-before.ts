@@ -1,4 +1,4 @@
-/** Tells what somebody changed before a problem. It never claims that the change is the cause. */
+/** Describes the change that preceded a problem, for alerts. The text never claims that the change is the cause. */
 import { parseTime } from '../../lib/clock.js';
 import { formatSpan } from '../../lib/format.js';
 import { someOf } from '../../lib/some-of.js';
@@ -14,7 +14,10 @@ import { RECENT } from './way-back.js';
 
 const SHOWN_MAX = 3;
 
-/** The settings whose values may leave the cluster. All others are only named, since they may contain a password. */
+/**
+ * The settings whose values may appear in alerts, with their display names. Other settings are only named, since their
+ * values may contain a password.
+ */
 const NAMES: ReadonlyMap<string, string> = new Map([
   ['deploy.resources.limits.memory', 'memory limit'],
   ['deploy.resources.limits.cpus', 'CPU limit'],
@@ -35,7 +38,7 @@ export function changeBefore({ subject, since }: Problem, facts: Facts): string 
   const service = subject.kind === 'service' ? view.services.get(subject.id) : undefined;
   if (!service) return undefined;
   const history = view.serviceRevisions.byService(service.id);
-  // The rollback of a failed update begins its problem, but is not the change before it.
+  // The rollback of a failed update starts the problem, but is not the change that preceded the problem.
   const rollback = lastRollback(service, facts);
   const isUndone = rollback?.failed && parseTime(rollback.at) >= since;
   const earlier = (isUndone ? history.slice(0, -1) : history).filter(

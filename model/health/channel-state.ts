@@ -1,6 +1,6 @@
 import type { AlertChannel } from '../../proto/types.js';
 
-/** `stopped`: it gets no messages until a test succeeds. */
+/** Returns the state of an alert channel. `stopped`: the channel gets no messages until a test succeeds. */
 export function channelState({ stopped, failure }: AlertChannel['status']): 'ok' | 'failing' | 'stopped' {
   if (stopped) return 'stopped';
   return failure === '' ? 'ok' : 'failing';

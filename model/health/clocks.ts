@@ -1,4 +1,7 @@
-/** The rule about wrong clocks. They show in what nodes report, and in the certificates of nodes that are locked out. */
+/**
+ * The health rule for wrong clocks. A wrong clock shows in the times that nodes report, and in the certificate dates of
+ * nodes that can no longer connect.
+ */
 import { HOUR, parseTime } from '../../lib/clock.js';
 import type { Node } from '../../proto/types.js';
 import { readingText, SET_CLOCK, SKEW_MAX, skewText, timeText, type Reading } from '../node/clock.js';
@@ -25,7 +28,7 @@ export function clockWrong(node: Node, facts: Facts): Finding | undefined {
     : { ...found, text: `${readingText(own)}, but ${why}`, advice: `${SET_CLOCK}. ${rejoin}` };
 }
 
-/** Whether a clock can be why the node is away. Certificates allow for an hour. */
+/** Whether a wrong clock can be why the node cannot connect. Certificates tolerate one hour of skew. */
 export function isLockedOut(node: Node, facts: Facts): boolean {
   const reading = skewedReading(node, facts);
   return (
@@ -40,7 +43,10 @@ function skewedReading(node: Node, { measured, now }: Facts): Reading | undefine
 
 const witnesses = new WeakMap<Facts, Reading | undefined>();
 
-/** Returns another node's reading, if most disagree with this manager, or its time is before the swarm was made. */
+/**
+ * Returns another node's clock reading as evidence that this manager's clock is wrong: if most nodes disagree with this
+ * manager, or if this manager's time is before the swarm's creation.
+ */
 function witnessAgainstSelf(facts: Facts): Reading | undefined {
   if (witnesses.has(facts)) return witnesses.get(facts);
   const { view, now, measured } = facts;
@@ -54,16 +60,19 @@ function witnessAgainstSelf(facts: Facts): Reading | undefined {
 
 const isBeforeSwarm = ({ view, now }: Facts): boolean => now < parseTime(view.cluster()?.created_at ?? '') - SKEW_MAX;
 
-/** A certificate that has expired while its node was down says nothing about a clock. */
+/**
+ * Explains why the certificate of a node that is down is invalid at this manager's time. A certificate that expired
+ * while its node was already down says nothing about a clock.
+ */
 function whyOutOfDate(node: Node, facts: Facts): string | undefined {
   const { status, id } = node;
   const dates = status.state === 'down' && !isExcused(node) ? certificateDates(node) : undefined;
   if (!dates) return undefined;
   const certificate = `the certificate of ${nodeName(node)}`;
-  // A manager renews an expired one by itself, and cannot always store that.
+  // A manager renews its expired certificate by itself, and cannot always store the new one.
   if (!node.manager_status && Math.min(facts.now, parseTime(status.down_since)) > dates.end + HOUR)
     return `${certificate} expired at ${timeText(dates.end)}`;
-  // The store keeps the early certificate of a node that has replaced it, and that node may just be dead.
+  // The store keeps a not yet valid certificate even after the node has replaced it, and the node may simply be dead.
   const isAlive = facts.measured.clocks?.timeOf(id) !== undefined;
   return facts.now < dates.start && (isAlive || isBeforeSwarm(facts))
     ? `${certificate} is not valid before ${timeText(dates.start)}`

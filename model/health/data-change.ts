@@ -1,4 +1,7 @@
-/** What has happened to a service's data before a problem: a restore, a move, or a user's choice or copy. */
+/**
+ * Finds what happened to a service's data before a problem, so that alerts can mention it: a restore, a move, the
+ * promotion of a standby, or a user's `volume use` (kind `choice`) or `volume cp` (kind `copy`).
+ */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { someOf } from '../../lib/some-of.js';
@@ -16,17 +19,17 @@ import type { Facts, Problem } from './problem.js';
 import { hasEndedByItself } from './slots.js';
 import { RECENT } from './way-back.js';
 
-/** The clients of a database that has got other data fail within this time. */
+/** After a database's data was replaced, its clients fail within this time. */
 const CLIENTS_FAIL_WITHIN: Millis = 10 * 60_000;
-/** The restore of a stack gives the services their former specifications this soon after their data. */
+/** The restore of a stack restores the services' specifications within this time after their data. */
 const RESTORE_DEPLOYS_WITHIN: Millis = 60_000;
-/** Problems that other data can cause. */
+/** The topics of the health rules whose problems replaced data can cause. */
 const TOPICS = ['failures', 'tasks', 'requests'];
 
 export interface DataChange {
   kind: 'restore' | 'stack_restore' | 'move' | 'promotion' | 'choice' | 'copy';
   volume: Volume;
-  /** When it began and ended. The copies that it left behind date from this span. */
+  /** When the change began (`from`) and ended (`at`). The volume copies that it left behind date from this span. */
   from: Millis;
   at: Millis;
 }
@@ -36,7 +39,7 @@ export function findDataChange({ subject, since, rule }: Problem, { view }: Fact
   const service = subject.kind === 'service' ? view.services.get(subject.id) : undefined;
   if (!service || !TOPICS.includes(rule.topic)) return undefined;
   const tasks = [...view.tasks.byService(service.id)];
-  // The restore of one replica's volume does not explain the failure of another.
+  // The restore of one replica's volume does not explain the failure of another replica.
   const failed = tasks.filter((task) => hasEndedByItself(task) && parseTime(task.updated_at) >= since);
   const names = new Set((failed.length > 0 ? failed : tasks.filter(isWanted)).flatMap(volumeNamesOf));
   const stack = service.spec.labels[STACK_LABEL];
@@ -93,7 +96,10 @@ export function describeDataChange({ kind, volume }: DataChange): string {
   return `volume ${volume.name} ${what[kind]}`;
 }
 
-/** Returns sentences about the data that the change has replaced. None if it has kept nothing, or only the same data. */
+/**
+ * Returns sentences on where the replaced data is kept. Empty if no copy was kept, or the change did not alter the
+ * data.
+ */
 export function describeFormerData({ kind, volume, from, at }: DataChange, { view }: Facts): string[] {
   if (keepsData(kind)) return [];
   const isLeft = (copy: VolumeCopy): boolean =>
@@ -104,12 +110,15 @@ export function describeFormerData({ kind, volume, from, at }: DataChange, { vie
   );
   const [copy, another] = copies;
   if (!copy) return [];
-  // One volume of a set would not fit the others.
+  // Reverting one volume of a stack restore would make it inconsistent with the other volumes.
   const way = kind === 'stack_restore' || another ? undefined : describeReturn(volume, copy, view);
   return [`The data from before is kept in ${someOf(refs)}`, ...(way ? [way] : [])];
 }
 
-/** Undefined: that cannot be done now, or would stop other replicas, which may be all that still serves. */
+/**
+ * Returns how to go back to a copy. Returns undefined if that is not possible now, or would stop other replicas, which
+ * may be the only ones that still serve.
+ */
 function describeReturn(volume: Volume, copy: VolumeCopy, view: Facts['view']): string | undefined {
   const node = view.nodes.get(copy.node_id);
   if (node?.status.state !== 'ready' || node.spec.availability !== 'active') return undefined;

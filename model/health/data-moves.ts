@@ -1,4 +1,7 @@
-/** A database is away while its volume moves or switches over, so the other services of its stack answer with errors. */
+/**
+ * Attributes a service's HTTP errors to a volume move. A database is unavailable while its volume moves or switches
+ * over, so the other services of its stack respond with errors.
+ */
 import { nanosToMillis, parseTime, type Millis } from '../../lib/clock.js';
 import type { Service, VolumeOperation } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
@@ -9,8 +12,8 @@ import type { Facts, Finding } from './problem.js';
 const START_TAKES: Millis = 60_000;
 
 /**
- * Returns the move with which a service's errors began, as a part of their finding. Fewer errors than `leastErrors`
- * before the move are strays. A release since the move stays a suspect.
+ * If a service's errors began with a move, returns the fields that say so in the finding. Fewer than `minErrors` errors
+ * before the move are ignored as noise. If the service was changed since the move, that change remains the suspect.
  */
 export function blameOnMove(
   service: Service,
@@ -36,6 +39,6 @@ export function blameOnMove(
   return undefined;
 }
 
-/** A move that copies files stops their tasks only at its end. */
+/** A move that copies files stops the volume's tasks only at its end. */
 const pauseStartOf = ({ promotion, requested_at, ended_at, paused }: VolumeOperation): Millis =>
   promotion === 'none' ? parseTime(ended_at) - nanosToMillis(paused) : parseTime(requested_at);

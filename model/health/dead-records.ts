@@ -1,4 +1,4 @@
-/** The records of DNS that still send visitors to a node that is down. */
+/** Formats the DNS record for an address, such as "A 10.0.0.1". */
 import { groupBy } from '../../lib/group-by.js';
 import { someOf } from '../../lib/some-of.js';
 import { parseAddress } from '../../lib/ip.js';
@@ -11,7 +11,10 @@ import type { HealthView } from './problem.js';
 
 const recordOf = (address: string): string => `${address.includes(':') ? 'AAAA' : 'A'} ${address}`;
 
-/** Returns sentences that name the records to remove by hand, each with a space after it. */
+/**
+ * Returns advice on the DNS records that still send visitors to a node that is down, and that the user must remove by
+ * hand. Each sentence ends with a space.
+ */
 export function recordAdvice(node: Node, view: HealthView): string {
   if (!runsProxy(node)) return '';
   const routes = [...view.services.values()].flatMap(servedRoutes);
@@ -33,7 +36,10 @@ export function recordAdvice(node: Node, view: HealthView): string {
   return sentences.join('');
 }
 
-/** The leader looks up only the names whose certificates it orders. */
+/**
+ * Returns the node addresses to which the host resolves, if known. The leader resolves only the names for which it
+ * orders certificates.
+ */
 function lookedUp({ host, tls }: Pick<Route, 'host' | 'tls'>, { certificates }: HealthView) {
   return tls === 'acme' && !host.startsWith('*.') ? certificates.byHost(host)?.node_addresses : undefined;
 }

@@ -1,4 +1,7 @@
-/** The rules about data directories: a second server on one, and older data. */
+/**
+ * The health rules for data directories (volumes and host folders): a second server on one directory, and a task that
+ * would start on older data than its service last wrote.
+ */
 import { parseTime } from '../../lib/clock.js';
 import type { Task } from '../../proto/types.js';
 import { formatDirectory } from '../directories/directory.js';
@@ -16,7 +19,9 @@ export const findDirectoryConflict = (state: ServiceState, facts: Facts): Findin
   findSecondServer(state, facts) ??
   findHeldTask(state, 'directory_in_use', 'waits for a directory that another server uses');
 
-/** The status of such a task has the cause in its first sentence, and then the ways to go on. */
+/**
+ * Finds a task that is held back for `reason`. Its error has the cause in the first sentence, followed by the remedies.
+ */
 function findHeldTask({ service, slots }: ServiceState, reason: TaskReason, words: string): Finding | undefined {
   const task = slots.flatMap(({ tasks }) => tasks).find((one) => isWanted(one) && taskReason(one.status) === reason);
   if (!task) return undefined;
@@ -25,7 +30,10 @@ function findHeldTask({ service, slots }: ServiceState, reason: TaskReason, word
   return { title, text, since: parseTime(task.updated_at), advice: advice.join('. '), clearsChange: true };
 }
 
-/** Both were started by an earlier version, or under earlier defaults. The later one gets the finding. */
+/**
+ * Finds two servers that already run on one directory. An earlier version, or earlier defaults, allowed that. The
+ * service of the newer task gets the finding.
+ */
 function findSecondServer({ service }: ServiceState, facts: Facts): Finding | undefined {
   const { view } = facts;
   const isWriter = (task: Task): boolean =>

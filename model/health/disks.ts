@@ -1,4 +1,4 @@
-/** The rules about the disks of nodes. */
+/** The health rules for the disks of nodes. A disk's `fillers` are the largest consumers of its space. */
 import { parseTime } from '../../lib/clock.js';
 import type { DiskFill } from '../../proto/gen/swarm/v1/DiskFill.js';
 import type { Node } from '../../proto/types.js';
@@ -9,10 +9,10 @@ import type { Facts, Finding } from './problem.js';
 
 const NAMED_MAX = 3;
 const REMEDIES_MAX = 2;
-/** For nodes that do not tell what fills their disk. */
+/** For nodes that do not report what fills their disk. */
 const ADVICE = 'Free some space there. "docker system df" shows what images and volumes use, but not what logs do';
 
-/** The fullest comes first. */
+/** Returns the node's disks, fullest first. */
 function disksOf(node: Node, { measured }: Facts): DiskFill[] {
   const host = node.status.state === 'down' ? undefined : measured.ofNode(node.id);
   return [host?.engine_disk ?? [], host?.state_disk ?? []].flat().sort((a, b) => partOf(b) - partOf(a));
@@ -41,7 +41,7 @@ export function diskFull(node: Node, facts: Facts): Finding | undefined {
   return disk && { ...finding(node, disk, 'nearly full', `${percent(partOf(disk))} are used`), since: facts.now };
 }
 
-/** A manager reports by itself that its disk has too little room, whatever part of the disk that is. */
+/** A manager itself reports when its disk has too little free space, regardless of the percentage. */
 export function nodeNotice(node: Node): Finding | undefined {
   const notice = node.description?.notice;
   if (!notice || node.status.state === 'down' || node.manager_status?.reachability === 'unreachable') return undefined;
@@ -49,7 +49,7 @@ export function nodeNotice(node: Node): Finding | undefined {
   return { title, text: `${title}: ${notice}`, since: parseTime(node.updated_at), advice: ADVICE };
 }
 
-/** While a disk has room, its node reports only the logs that have no limit and are large. */
+/** While a disk has enough space, the only `fillers` that its node reports are large logs without a size limit. */
 export function logUnlimited(node: Node, facts: Facts): Finding | undefined {
   const disk = node.status.state === 'down' ? undefined : facts.measured.ofNode(node.id)?.engine_disk;
   const logs = disk && !isNearlyFull(disk) ? disk.fillers.slice(0, NAMED_MAX) : [];

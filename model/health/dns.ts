@@ -1,4 +1,7 @@
-/** The rules about zones of DNS. What a provider has answered is only a detail. */
+/**
+ * The health rules for the DNS zones that the swarm manages. A provider's response goes only into `detail`, which is
+ * not sent in alerts.
+ */
 import { parseTime } from '../../lib/clock.js';
 import { someOf } from '../../lib/some-of.js';
 import type { DnsZone } from '../../proto/types.js';

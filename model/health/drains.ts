@@ -10,7 +10,10 @@ import { isBeingMoved } from '../volume/activity.js';
 import { volumesUsedBy } from '../volume/binding.js';
 import type { Facts, Finding } from './problem.js';
 
-/** Nothing is down yet. But a user may take the node for empty, and a task that ends there does not start again. */
+/**
+ * The health rule for a drain that cannot finish. Nothing is down yet, but a user may assume that the node is empty,
+ * and a task that exits there is not restarted.
+ */
 export function drainBlocked(node: Node, { view }: Facts): Finding | undefined {
   if (node.spec.availability !== 'drain' || node.status.state === 'down') return undefined;
   const [name, nodes] = [nodeName(node), [...view.nodes.values()]];

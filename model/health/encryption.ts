@@ -1,6 +1,6 @@
 /**
- * Says where traffic between nodes is not encrypted, or takes another way than users have chosen. These are notes, and
- * no alerts: the traffic flows, and the swarm's setting allows it.
+ * Returns notes for `swarm status` on traffic between nodes that is unencrypted, or takes another route than
+ * configured. These are not alerts: the traffic flows, and the swarm's setting allows it.
  */
 import { groupBy } from '../../lib/group-by.js';
 import { someOf } from '../../lib/some-of.js';
@@ -21,7 +21,7 @@ export function encryptionNotes(cluster: Cluster | undefined, nodes: readonly No
   ];
 }
 
-/** Whoever has chosen `off` is not told again. */
+/** Warns of unencrypted traffic between public addresses, unless a user has explicitly chosen `off`. */
 function exposure({ spec, feature_level }: Cluster, nodes: readonly Node[]): string[] {
   const exposed = nodes.filter(({ description, status }) => {
     const addr = description?.data_path_addr || status.addr;
@@ -34,7 +34,7 @@ function exposure({ spec, feature_level }: Cluster, nodes: readonly Node[]): str
   ];
 }
 
-/** Names the nodes that cannot encrypt, what follows from that, and the remedy. */
+/** Names the nodes that cannot encrypt, the consequence, and the remedy. */
 export function unableNodes(cluster: Cluster, nodes: readonly Node[]): string[] {
   const mode = encryptionOf(cluster);
   if (mode === 'off') return [];
@@ -64,7 +64,10 @@ function plainPairs({ data_path_port }: Cluster, nodes: readonly Node[]): string
   return [`These nodes have no tunnel yet, and use plain VXLAN: ${someOf([...pairs].sort())}${advice}`];
 }
 
-/** Behind NAT, a node always answers at another address than it has. */
+/**
+ * Names the WireGuard tunnels that use another address of the peer than its data path address. Addresses that the peer
+ * does not have are ignored: behind NAT, a node always answers from such an address.
+ */
 function detours({ data_path_port }: Cluster, nodes: readonly Node[]): string[] {
   const up = new Map(nodes.filter(({ status }) => status.state !== 'down').map((node) => [node.id, node]));
   const found = [...up.values()]

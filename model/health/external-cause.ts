@@ -1,6 +1,7 @@
 /**
- * Finds what has happened around a service that lacks tasks. The evidence is a task of the same version that ran: what
- * worked then and does not now has changed outside the service, so its last release is not to blame.
+ * Finds the event outside a service that explains why it lacks tasks. The evidence is an earlier task of the same
+ * version that ran: if the version worked then, something outside the service has changed, so its last release is not
+ * to blame.
  */
 import type { Node, Service, Task, Volume } from '../../proto/types.js';
 import { taskReason } from '../reasons.js';
@@ -14,21 +15,21 @@ import type { Facts } from './problem.js';
 import { hasNoPlace, type ServiceState, type Slot } from './slots.js';
 
 export type ExternalCause =
-  /** The node that it needs is down, has left, or was removed. */
+  /** The node that the service needs is down, has left, or was removed. */
   | { kind: 'gone'; nodeId: string }
-  /** That node is drained or paused. `volume`: only this ties the service to it. */
+  /** The node is drained or paused. `volume`: set if only this volume ties the service to the node. */
   | { kind: 'unavailable'; node: Node; volume: Volume | undefined }
-  /** That node met this constraint, and no longer does. */
+  /** The node used to meet this placement constraint, and no longer does. */
   | { kind: 'unfit'; node: Node; constraint: string }
   | { kind: 'cannot_start'; node: Node; task: Task }
   | { kind: 'killed'; node: Node }
-  /** A user has stopped another service, which it may need. */
+  /** A user has stopped another service, which this service may need. */
   | { kind: 'stopped'; service: Service };
 
-/** Of a container that got SIGKILL or SIGTERM. */
+/** The exit codes of a container that got SIGKILL or SIGTERM. */
 const KILLED = [137, 143];
 
-/** Problems with the same key are one trouble. */
+/** Problems whose causes have the same key are grouped together. */
 export function externalKeyOf(cause: ExternalCause): string {
   const id = cause.kind === 'gone' ? cause.nodeId : cause.kind === 'stopped' ? cause.service.id : cause.node.id;
   return `external/${cause.kind}/${id}`;
@@ -42,7 +43,7 @@ export function externalCauseOf({ service, slots }: ServiceState, facts: Facts):
   return undefined;
 }
 
-/** Whether a service has no task because of its node or its data. Those that need it then fail too. */
+/** Whether a service has no running task because of its node or its data. The services that need it then fail too. */
 export const isStranded = ({ service, slots, up }: ServiceState, facts: Facts): boolean =>
   up === 0 &&
   slots.some((slot) => {
@@ -81,7 +82,7 @@ function whyFailed({ state, task, tasks }: Slot, service: Service, { view }: Fac
   const node = view.nodes.get(task.node_id);
   if (state !== 'failed' || !node) return undefined;
   const reason = taskReason(task.status);
-  // A version that is killed again and again may well be at fault.
+  // A version that is killed repeatedly may well be at fault itself.
   const isKilled = KILLED.includes(task.status.container_status?.exit_code ?? 0) && task.crashes === 0;
   if (isKilled && reason === undefined) return { kind: 'killed', node };
   if (reason !== 'start_failed' && task.status.state !== 'rejected') return undefined;
@@ -91,7 +92,7 @@ function whyFailed({ state, task, tasks }: Slot, service: Service, { view }: Fac
 
 const constraintsOf = ({ spec }: Task): readonly string[] => spec.placement?.constraints ?? [];
 
-/** Returns a volume whose data the task needs, by preference one that is out of reach. */
+/** Returns a volume whose data the task needs, preferring a volume whose node is not ready. */
 function volumeOf(task: Task, { view }: Facts): Volume | undefined {
   const own = volumeNamesOf(task)
     .flatMap((name) => [...view.volumes.byName(name)])

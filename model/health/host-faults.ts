@@ -1,4 +1,7 @@
-/** The rules about the faults that nodes report. A node knows the cause and the cure, so most words are its own. */
+/**
+ * The health rules for the faults that nodes report about themselves. The node knows the cause and the remedy, so it
+ * supplies most of the text.
+ */
 import { groupBy } from '../../lib/group-by.js';
 import { someOf } from '../../lib/some-of.js';
 import type { NodeFault } from '../../proto/gen/swarm/v1/NodeFault.js';
@@ -34,7 +37,10 @@ export const hostFault =
     };
   };
 
-/** Networks work without these parts, and some kernels cannot have them. So they cause no alert. */
+/**
+ * Returns notes for `swarm status` on optional features that nodes lack. Networks work without these features, and some
+ * kernels cannot have them, so they cause no alert.
+ */
 export function degradationNotes(nodes: readonly Node[]): string[] {
   const found = nodes.flatMap((node) =>
     faultsOf(node, 'degraded').map(({ text, advice }) => ({ name: nodeName(node), words: `${text}. ${advice}` })),

@@ -1,4 +1,7 @@
-/** Reports images that can be neither pulled nor copied, before a task needs them. manager/services/images finds them. */
+/**
+ * The health rule for images that can be neither pulled nor copied. It reports them before a task needs them. The loop
+ * in manager/services/images detects them.
+ */
 import { shellQuote } from '../../lib/shell-quote.js';
 import { someOf } from '../../lib/some-of.js';
 import type { ServiceSpec } from '../../proto/types.js';
@@ -23,7 +26,7 @@ export function imageMissing({ service }: ServiceState, { view, now }: Facts): F
     title,
     text: `${title}: no manager can supply ${image}, so no task can start on ${someOf(lacking.map(nodeName).sort())}`,
     since: now,
-    // The deploy has sent a built image. The name of any other may be misspelled.
+    // A built image was uploaded by the deploy, so the change was fine. Any other image name may be misspelled.
     clearsChange: builtStackOf(image) !== undefined,
     advice:
       builtStackOf(image) === undefined
@@ -32,7 +35,10 @@ export function imageMissing({ service }: ServiceState, { view, now }: Facts): F
   };
 }
 
-/** That is no alert, since nothing that runs depends on it. */
+/**
+ * Returns a note for `swarm status` on revisions whose images no node has. This is not an alert, since nothing that
+ * runs depends on these images.
+ */
 export function lostRevisionNotes({ view }: Pick<Facts, 'view'>): string[] {
   const lost = new Set(view.cluster()?.lost_images);
   if (lost.size === 0) return [];

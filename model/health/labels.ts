@@ -1,4 +1,4 @@
-/** The labels by which a service changes its alerts. */
+/** The labels with which a service configures its alerts. */
 import { nanosToMillis, type Millis } from '../../lib/clock.js';
 import { parseDuration } from '../../lib/units.js';
 import type { ServiceSpec } from '../../proto/types.js';
@@ -7,17 +7,17 @@ const PREFIX = 'swarm.alerts';
 
 export interface AlertSettings {
   isOff?: boolean;
-  /** Names of the channels that get its alerts. */
+  /** The names of the channels that get the service's alerts. */
   channels?: readonly string[];
-  /** Replaces the waiting times of all rules. */
+  /** How long a problem must last before an alert. Overrides the delays of all rules. */
   after?: Millis;
-  /** With this many tasks, it does not have too few. */
+  /** With at least this many tasks, the service is not reported as having too few. */
   minTasks?: number;
 }
 
 interface Label {
   expected: string;
-  /** Undefined: the value is invalid. */
+  /** Returns undefined if the value is invalid. */
   read: (value: string) => AlertSettings | undefined;
 }
 
@@ -62,7 +62,7 @@ export function alertSettingsOf({ labels }: ServiceSpec): AlertSettings {
   return settings;
 }
 
-/** Returns a sentence for each label that is meant for alerts, and has no effect. */
+/** Returns a warning for each label that looks like an alert setting, but has no effect. */
 export function alertLabelWarnings({ name: service, labels }: ServiceSpec): string[] {
   return Object.entries(labels).flatMap(([name, value]) => {
     if (!name.startsWith('swarm.alert')) return [];

@@ -1,6 +1,9 @@
 import type { Trouble } from '../../proto/gen/swarm/v1/Trouble.js';
 
-/** Returns a trouble that no rule finds, since it keeps alerts from being made or sent. */
+/**
+ * Builds an entry for `swarm status` (the wire type `Trouble`) about a problem that no health rule finds, because the
+ * problem itself keeps alerts from being created or sent.
+ */
 export const loneTrouble = (rule: string, title: string, advice: string, detail = ''): Trouble => ({
   title,
   severity: 'critical',

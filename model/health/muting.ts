@@ -1,4 +1,7 @@
-/** Which problems users do not want to be told. */
+/**
+ * Decides which problems cause no alert: those covered by a silence, a planned reboot, or a label that turns alerts
+ * off.
+ */
 import { nanosToMillis, parseTime, type Nanos } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -27,9 +30,9 @@ export function checkSilence(duration: Nanos, comment: string): void {
 export const silencedText = ({ scope, name }: Pick<Silence, 'scope' | 'name'>): string =>
   scope === 'cluster' ? 'the whole cluster' : `${scope} ${name}`;
 
-/** A silence also covers all that its subject hurts. So does a planned reboot. */
+/** A silence also covers all problems that its subject causes. So does a planned reboot. */
 export function isSilenced(problem: Traced, silences: readonly Silence[], facts: Facts): boolean {
-  // A node that is lost together with another one is not hurt by it.
+  // A node that is lost together with another node is not a consequence of that loss.
   const chain = problem.subject.kind === 'node' ? [problem] : [problem, ...problem.behind];
   if (chain.some((link) => comesWithReboot(link, facts))) return true;
   return silences.some(
@@ -37,14 +40,14 @@ export function isSilenced(problem: Traced, silences: readonly Silence[], facts:
   );
 }
 
-/** Whether a planned reboot explains the problem: the node is away, or it is back and its services start. */
+/** Whether a planned reboot explains the problem: the node is away, or it is back and its services are starting. */
 function comesWithReboot({ subject: { kind, id }, rule: { topic } }: Problem, { view }: Facts): boolean {
   if (kind === 'node') return ['lost', 'link', 'proxy'].includes(topic) && Boolean(view.nodes.get(id)?.reboot);
   if (kind !== 'service' || !['tasks', 'requests'].includes(topic)) return false;
   return rebootingNode(view)?.reboot?.services[id] !== undefined;
 }
 
-/** Returns the services whose labels count for a problem. */
+/** Returns the services whose alert labels apply to a problem. */
 export function ownersOf({ subject: { kind, id } }: Problem, { view }: Facts): Service[] {
   if (kind === 'stack') return [...view.services.values()].filter(({ spec }) => spec.labels[STACK_LABEL] === id);
   const service = kind === 'service' ? view.services.get(id) : undefined;

@@ -1,4 +1,4 @@
-/** The rule about networks. */
+/** The health rule for networks that run out of addresses. */
 import { parseCidr } from '../../lib/ip.js';
 import { eachInSteps, type Steps } from '../../lib/slices.js';
 import type { Network } from '../../proto/types.js';
@@ -8,17 +8,17 @@ import { FULL } from '../usage/disks.js';
 import { percent } from './nodes.js';
 import type { Facts, Finding, HealthView } from './problem.js';
 
-/** The first and the last address of a subnet, and its gateway. */
+/** The addresses that are never assigned: the first and the last of a subnet, and its gateway. */
 const KEPT_BACK = 3;
 
-/** Of IPv4 addresses. Those of IPv6 never run out. */
+/** Counts only IPv4 addresses. IPv6 addresses never run out. */
 export interface NetworkUse {
   network: Network;
   used: number;
   total: number;
 }
 
-/** The ingress network counts together with its extensions. */
+/** The ingress network is counted together with its extensions (the networks that add addresses to it). */
 export function* networkUses(view: HealthView): Steps<NetworkUse[]> {
   const used = yield* addressesInUse(view);
   const uses = [...view.networks.values()]
@@ -55,7 +55,7 @@ function* addressesInUse({ tasks, services, nodes, networks }: HealthView): Step
   return used;
 }
 
-/** With a range, this includes the gateway if that is inside it. */
+/** For an IP range, the count includes the gateway if the gateway is inside the range. */
 function totalOf({ state }: Network): number {
   const { subnet = '', ip_range: range = '' } = state?.ipam[0] ?? {};
   return Math.min(sizeOf(range || subnet), sizeOf(subnet) - KEPT_BACK);

@@ -1,4 +1,4 @@
-/** The rules about nodes. */
+/** The health rules for nodes. A node is "suspect" if it is silent, but not marked down yet. */
 import { X509Certificate } from 'node:crypto';
 import { nanosToMillis, parseTime, type Millis } from '../../lib/clock.js';
 import { formatSpan } from '../../lib/format.js';
@@ -12,12 +12,15 @@ import { recordAdvice } from './dead-records.js';
 import type { Facts, Finding } from './problem.js';
 import { wasLostWith } from './slots.js';
 
-/** Nodes renew their certificates before this part of the lifetime is left (node/identity/renewal.ts). */
+/** Nodes renew their certificates before only this fraction of the lifetime is left (node/identity/renewal.ts). */
 const CERTIFICATE_LEFT = 0.1;
 const NAMED_MAX = 8;
 const KEEPS_TRAFFIC = '. Its host answers, so services with no other task still send traffic there';
 
-/** Whether a user has taken the node out of service. Managers are often drained for good, and still needed. */
+/**
+ * Whether a user has taken a worker out of service. Managers do not count: they are often drained permanently, and
+ * still needed.
+ */
 export const isExcused = ({ spec, status, manager_status }: Node): boolean =>
   manager_status === null && (status.has_left || spec.availability === 'drain');
 
@@ -58,7 +61,7 @@ export function lossAdvice(nodes: readonly Node[], steps: readonly string[], { v
   return `${records}${check} gone for good, ${[...steps, removal].join(', then ')}`;
 }
 
-/** Each suspect node has this problem, and their causes are grouped into one. */
+/** Each suspect node gets this problem. They are later grouped under one cause. */
 export function findMostSilent(node: Node, facts: Facts): Finding | undefined {
   if (!isSuspect(node)) return undefined;
   const counts = countSilent(facts);
@@ -75,7 +78,7 @@ export function findMostSilent(node: Node, facts: Facts): Finding | undefined {
 interface SilentNodes {
   nodes: number;
   silent: number;
-  /** When the last of them became suspect. */
+  /** When the last of the silent nodes became suspect. */
   since: Millis;
 }
 const silentNodes = new WeakMap<Facts, SilentNodes>();
@@ -139,7 +142,7 @@ export function certificateOverdue(node: Node, { now }: Facts): Finding | undefi
   const dates = node.status.state === 'down' ? undefined : certificateDates(node);
   if (!dates) return undefined;
   const { due, end } = dates;
-  // A node that is up after the end has another certificate: a manager without a majority signs one for itself.
+  // A node that is up after the expiry has another certificate: a manager without a quorum signs one for itself.
   if (now < due || now >= end) return undefined;
   const title = `node ${nodeName(node)} has not renewed its certificate`;
   return {
@@ -152,7 +155,7 @@ export function certificateOverdue(node: Node, { now }: Facts): Finding | undefi
 }
 
 type Dates = Record<'start' | 'due' | 'end', Millis>;
-/** Reading a certificate takes longer than all other rules about its node. */
+/** A cache, since parsing a certificate takes longer than all other rules for its node together. */
 const knownDates = new WeakMap<Buffer, Dates>();
 
 export function certificateDates({ certificate }: Node): Dates | undefined {

@@ -8,7 +8,7 @@ import { hasPresentContainer } from '../task/up-to-date.js';
 import type { Facts, Finding } from './problem.js';
 import type { ServiceState } from './slots.js';
 
-/** Finds the kills that a task has survived, such as those of a server's worker processes. */
+/** The health rule for OOM kills that a task has survived, such as kills of a server's worker processes. */
 export function oomKills({ service }: ServiceState, { view, now, times }: Facts): Finding | undefined {
   const hit = [...view.tasks.byService(service.id)].filter(
     (task) =>

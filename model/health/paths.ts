@@ -1,4 +1,4 @@
-/** The rule about the paths between nodes. */
+/** The health rule for broken network paths between nodes. */
 import type { Node } from '../../proto/types.js';
 import { brokenPathsOf, explainPaths, type BrokenPath } from '../network/paths.js';
 import { nodeName } from '../node/name.js';
@@ -16,7 +16,7 @@ export function pathBroken(node: Node, { view, now }: Facts): Finding | undefine
   };
 }
 
-/** A path that both ends report counts for the one with more broken paths, which is more likely at fault. */
+/** A path that both ends report is attributed to the node with more broken paths, which is more likely at fault. */
 function isToldByPeer({ from, to, path }: BrokenPath): boolean {
   const [own, others] = [from.description?.paths?.broken ?? [], to.description?.paths?.broken ?? []];
   if (!others.some(({ node_id, port }) => node_id === from.id && port === path.port)) return false;

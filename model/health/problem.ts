@@ -1,4 +1,7 @@
-/** What the rules read, and what they find. */
+/**
+ * The input and output types of the health rules, which feed alerts and `swarm status`. A rule examines one subject,
+ * such as a node or a service, and may return a finding. A finding with its rule and its subject is a problem.
+ */
 import type { Millis } from '../../lib/clock.js';
 import type { HostSample } from '../../proto/gen/swarm/v1/HostSample.js';
 import type {
@@ -26,7 +29,7 @@ interface All<T> {
   values(): Iterable<T>;
 }
 
-/** The part of a manager's store that tells whether all is well. */
+/** The part of a manager's store that the health rules read. */
 export interface HealthView extends CertificateView {
   nodes: All<Node>;
   services: All<Service> & { byName(name: string): Service | undefined };
@@ -44,19 +47,19 @@ export interface HealthView extends CertificateView {
   cluster(): Cluster | undefined;
 }
 
-/** What the samples of the nodes tell. Only the leader has them. */
+/** The samples that nodes report. Only the leader has them. */
 export interface Measured {
-  /** What a node uses now. */
+  /** Returns the node's current resource usage. */
   ofNode(nodeId: string): HostSample | undefined;
-  /** The requests to a service's routes in the last minutes, the oldest first. */
+  /** Returns the request counts of a service's routes in the last minutes, oldest first. */
   requestsOf(serviceId: string): readonly Period[];
   clocks?: Clocks | undefined;
 }
 
 export interface Clocks {
-  /** The manager whose clock gives `Facts.now`. */
+  /** The id of the manager whose clock gives `HealthContext.now`. */
   ownId: string;
-  /** What a node's clock says now. Undefined: it has not told that lately. */
+  /** Returns the current time by a node's clock, or undefined if the node has not reported it recently. */
   timeOf(nodeId: string): Millis | undefined;
 }
 
@@ -69,9 +72,12 @@ export interface Facts {
   measured: Measured;
   /** Returns why `swarm volume move` cannot succeed now. Only managers can tell, since it depends on placement. */
   explainUnmovable?: ((volume: Volume) => string | undefined) | undefined;
-  /** The earliest beginning that the leader has found for a problem, which it has seen ever since. */
+  /** Returns the earliest start time that the leader has recorded for a problem that it has seen continuously since. */
   sinceOf?: ((problem: Pick<Problem, 'key' | 'rule'>) => Millis | undefined) | undefined;
-  /** Whether the leader has lately found an external cause for a service's problems. `change`: see `changeKeyOf`. */
+  /**
+   * Whether the leader has recently found an external cause for a service's problems. `change`: the key of the
+   * service's last change, from `getChangeKey`.
+   */
   wasExplained?: ((change: string) => boolean) | undefined;
 }
 
@@ -85,30 +91,34 @@ export interface Subject {
 export interface Finding {
   /** A few words that begin with the subject: "shop_web is out of memory". */
   title: string;
-  /** The title with figures and the reason. It leaves the cluster, so it contains nothing that a task has printed. */
+  /** The title with numbers and the reason. It is sent outside the cluster, so it never contains output of a task. */
   text: string;
-  /** The error as it is stored, which may quote a task's output. Only users of the cluster see it. */
+  /** The stored error, which may quote a task's output. Only users of the cluster see it. */
   detail?: string;
-  /** As far as the stored objects tell. */
+  /** When the problem began, as far as the stored objects show. */
   since: Millis;
-  /** When it has ended, if its rule only remembers it. */
+  /** When the problem ended. Set if the rule still reports a problem that is already over. */
   until?: Millis | undefined;
   advice: string;
-  /** A change of the service can cause this. Unless it knows better, blame.ts adds the rollback to the advice. */
+  /**
+   * A change of the service can cause this problem. Unless another cause is known, a rollback is added to the advice.
+   */
   suspectsChange?: boolean;
-  /** No change of its subject can have caused it, so none is named. */
+  /** No change of the subject can have caused this problem, so the alert mentions none. */
   clearsChange?: boolean;
-  /** What remains to be said when it is over. */
+  /** A sentence for the message that the problem is over. */
   afterwards?: string;
 }
 
 export interface Rule<About> {
-  /** Stored, and a label of alerts: never rename one. */
+  /** Codes are stored, and are labels of alerts: never rename a code. */
   code: string;
-  /** Rules with one topic describe the same thing in its stages. So users see only the first of them that applies. */
+  /**
+   * Rules with the same topic describe stages of the same problem, so users see only the first of them that applies.
+   */
   topic: string;
   severity: Incident['severity'];
-  /** How long it must last before an alert, in multiples of `Times.delay`. */
+  /** How long the problem must last before an alert, in multiples of `AlertTimes.delay`. */
   waits: number;
   find: (about: About, facts: Facts) => Finding | undefined;
 }
@@ -116,7 +126,10 @@ export interface Rule<About> {
 export interface Problem extends Finding {
   rule: Omit<Rule<never>, 'find'>;
   subject: Subject;
-  /** Of its subject and topic, such as "node/ID/disk". That of a deploy or an update ends with its number. */
+  /**
+   * Identifies the subject and the topic, e.g. "node/ID/disk". For a deploy or an update, it ends with the revision
+   * number.
+   */
   key: string;
 }
 

@@ -1,4 +1,4 @@
-/** The rules about the proxies of nodes. */
+/** The health rules for the reverse proxies that nodes run. */
 import { parseTime } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
 import { someOf } from '../../lib/some-of.js';
@@ -36,7 +36,7 @@ export function findBlockedProxy(node: Node): Finding | undefined {
   return { title, text: `${title}: ${obstacle.cause}`, since: parseTime(node.updated_at), advice: obstacle.advice };
 }
 
-/** Returns notes on the firewalls that let only some visitors reach a proxy. */
+/** Returns notes for `swarm status` on firewalls that let only some visitors reach a proxy. */
 export function describeRestrictedProxies(nodes: readonly Node[]): string[] {
   const found = nodes.flatMap((node) => {
     const obstacle = node.description?.proxy?.obstacle;

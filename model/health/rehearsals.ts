@@ -1,4 +1,7 @@
-/** The copy in which a restore is tested has no problems of its own: if it does not work, the test fails. */
+/**
+ * Whether the subject belongs to the temporary copy of a stack in which a restore is tested. Such a copy raises no
+ * problems of its own: if it does not work, the restore test fails.
+ */
 import { COPY_LABEL, STACK_LABEL } from '../labels.js';
 import { rehearsalOf } from '../stack/backup.js';
 import type { HealthView, Subject } from './problem.js';

@@ -1,4 +1,7 @@
-/** A version that has run well keeps that outcome, so that a rollback finds it. People must still see if it crashes. */
+/**
+ * Finds revisions that were stable at first, and crash now. Such a revision keeps its outcome `well`, so that a
+ * rollback still finds it, but users must see that it crashes.
+ */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
 import type { ServiceRevision, Task } from '../../proto/types.js';
@@ -7,7 +10,7 @@ import { isSameTask } from '../revision/version.js';
 import { isJob } from '../service/mode.js';
 import { endsInLoop } from './tasks.js';
 
-/** Returns the numbers of the revisions that have run well, and whose last tasks have failed again and again. */
+/** Returns the numbers of the revisions that were stable, and whose latest tasks are in a crash loop. */
 export function relapsesOf(history: readonly ServiceRevision[], tasks: Iterable<Task>, now: Millis): Set<number> {
   const versions = [...groupBy(tasks, ({ spec_version }) => spec_version.index).values()];
   const hasRelapsed = ({ outcome, spec }: ServiceRevision): boolean => {

@@ -1,4 +1,4 @@
-/** The rules about updates of services and deploys of stacks. */
+/** The health rules for updates of services and deploys of stacks. */
 import { parseTime } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { someOf } from '../../lib/some-of.js';
@@ -35,8 +35,8 @@ export function updatePaused({ service }: ServiceState, facts: Facts): Finding |
 }
 
 /**
- * Returns the rollback that has made the present version. `failed`: the version that the leader has undone by it.
- * Without that, a user has asked for the rollback, which is no problem.
+ * Returns the rollback that created the current version, if any. `failed`: the revision that the leader has rolled back
+ * automatically. If `failed` is unset, a user requested the rollback, which is not a problem.
  */
 export function lastRollback(service: Service, facts: Facts): { at: string; failed?: ServiceRevision } | undefined {
   const history = facts.view.serviceRevisions.byService(service.id);
@@ -44,7 +44,8 @@ export function lastRollback(service: Service, facts: Facts): { at: string; fail
   if (last?.cause !== 'rolled_back') return undefined;
   const at = last.created_at;
   if (last.author !== '' || !before || before.outcome === 'well') return { at };
-  // A version whose image could not be pulled stays untried. So does one that a user without a name has aborted.
+  // A revision whose image could not be pulled keeps the outcome "untried". So does a revision that an anonymous user
+  // has aborted. A failed task tells the two apart.
   return before.outcome === 'failed' || failedTask([service], before.created_at, facts)
     ? { at, failed: before }
     : { at };
@@ -70,12 +71,15 @@ export function updateRolledBack({ service }: ServiceState, facts: Facts): Findi
 
 export interface StackState {
   name: string;
-  /** The oldest first. */
+  /** Oldest first. */
   history: readonly StackRevision[];
   services: readonly Service[];
 }
 
-/** A deploy that has left its stack half changed stays a problem until the next one. Otherwise its services tell. */
+/**
+ * A deploy that has left its stack half changed stays a problem until the next deploy. Any other failed deploy is
+ * reported only briefly, and then the rules for its services take over.
+ */
 export function deployFailed({ name, history, services }: StackState, facts: Facts): Finding | undefined {
   const last = history.at(-1);
   if (last?.state !== 'failed') return undefined;
@@ -98,7 +102,7 @@ function wasAborted(service: Service, deploy: StackRevision, facts: Facts): bool
   return rollback !== undefined && !rollback.failed && rollback.at >= deploy.created_at;
 }
 
-/** `service rollback` ends a deploy, but takes back only its own service. */
+/** `service rollback` ends a deploy, but reverts only its own service. */
 export function deployHalfAborted({ name, history, services }: StackState, facts: Facts): Finding | undefined {
   const [last, target] = [history.at(-1), rollbackTarget(history)];
   if (last?.state !== 'failed' || last.cause !== 'deployed' || !target) return undefined;
@@ -123,7 +127,7 @@ export function deployFaulty({ name, history }: StackState, { view, measured }: 
   const last = history.at(-1);
   if (!last?.fault || !isInForce(history, view)) return undefined;
   const { kind, service, text, at } = last.fault;
-  // The site works again. The fault itself stays for some more minutes.
+  // The errors have ended, although the recorded fault stays for a few more minutes.
   if (kind !== 'crashes' && endOf(measured.requestsOf(view.services.byName(service)?.id ?? ''))) return undefined;
   const title = `the last release of stack ${name} is faulty`;
   return {

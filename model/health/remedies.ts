@@ -1,4 +1,7 @@
-/** The words for external causes. Each command can be pasted as it is, and they come in the order in which they work. */
+/**
+ * Describes the external causes of a service's problems, such as a drained node, and their remedies. Each command can
+ * be pasted as it is, and commands are listed in the order in which they must run.
+ */
 import { capital } from '../../lib/human.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Node, Service, Volume } from '../../proto/types.js';
@@ -44,7 +47,7 @@ export function causeText(cause: ExternalCause, { view }: Facts): string {
   }
 }
 
-/** Returns the sentences that tell how to end the cause for one service. */
+/** Returns the sentences on how to resolve the cause for one service. */
 export function remedyFor(cause: ExternalCause, service: Service, facts: Facts): string[] {
   const { view } = facts;
   const { name } = service.spec;
@@ -106,7 +109,10 @@ function refit(node: Node, constraint: string, service: Service, view: HealthVie
   return `Change the constraint${alsoInFile(service)} with "swarm service update ${flags} ${service.spec.name}"`;
 }
 
-/** Returns the clauses that tell how services can go on without these nodes. A restore needs a node that fits. */
+/**
+ * Returns the steps that let services continue without these nodes. Constraints are removed first, because a restore
+ * needs an eligible node.
+ */
 export function stepsWithout(nodeIds: readonly string[], facts: Pick<Facts, 'view' | 'now'>): string[] {
   const { view } = facts;
   const volumes = [...view.volumes.values()].filter(
@@ -120,13 +126,13 @@ export function stepsWithout(nodeIds: readonly string[], facts: Pick<Facts, 'vie
   ]);
   const pinned = [...ids]
     .flatMap((id) => view.services.get(id) ?? [])
-    // The managers give their own services another node.
+    // The managers move their own services (standbys and WAL receivers) to another node themselves.
     .filter(({ spec: { labels } }) => !isStandby(labels) && !isReceiver(labels))
     .filter((service) => service.spec.mode.replicated && !others.some((node) => fitsPlacement(node, service)));
   return [...pinned.flatMap((service) => unpin(service, others)), ...volumes.map((one) => recover(one, facts))];
 }
 
-/** Keeps as many constraints as one of the nodes meets. */
+/** Returns the step that removes a service's unsatisfiable constraints. It keeps as many as one of `nodes` meets. */
 function unpin(service: Service, nodes: readonly Node[]): string[] {
   const { name, task_template } = service.spec;
   const kept: string[] = [];
@@ -140,6 +146,10 @@ function unpin(service: Service, nodes: readonly Node[]): string[] {
   return flags.length > 0 ? [`unpin ${name}${alsoInFile(service)} with ${command}`] : [];
 }
 
+/**
+ * Returns how to recover a volume whose node is lost. The options that lose the least data come first, and the last
+ * option gives up all data.
+ */
 function recover(volume: Volume, { view, now }: Pick<Facts, 'view' | 'now'>): string {
   const { name } = volume;
   if (isBeingRestored(volume)) return `wait for the restore of volume ${name}`;
@@ -147,13 +157,13 @@ function recover(volume: Volume, { view, now }: Pick<Facts, 'view' | 'now'>): st
   const [ways, fallbacks] = [waysWithout(volume, view, now), fallbacksOf(volume, view)];
   if (findAdvisedMembership(volume, view))
     return fallbacks[0]?.asOf === Infinity ? (ways[0] ?? '') : ways.join(', or ');
-  // Nobody is advised to lose data while a complete copy is at hand, or to lose all while some is.
+  // Never advise losing data while a complete copy exists (`asOf` is Infinity), or losing all data while some is left.
   if (fallbacks[0]?.asOf === Infinity) return ways.at(-1 - fallbacks.length) ?? '';
   const lack = fallbacks.some(({ kind }) => kind === 'backup') ? '' : ` (volume ${name} has no backup)`;
   return (fallbacks.length > 0 ? ways.slice(0, -1) : ways).join(', or ') + lack;
 }
 
-/** The next deploy would undo a change by hand. */
+/** The next deploy would undo a manual change. */
 const alsoInFile = ({ spec }: Service): string =>
   STACK_LABEL in spec.labels ? ' in the stack file, or until the next deploy' : '';
 const activate = (node: Node, { nodes }: HealthView): string =>

@@ -1,4 +1,7 @@
-/** The verdict for `swarm status`: the problems of the alerts, without their waiting times. */
+/**
+ * Builds the report for `swarm status`. It has the same problems as alerts, but shows them without a delay. Each entry
+ * of `troubles` is a group of problems with one cause.
+ */
 import { rfc3339 } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { mapInSteps, type Steps } from '../../lib/slices.js';
@@ -25,7 +28,7 @@ import { beginningOf, endOf, labelsOf, storyOf } from './story.js';
 import { trafficOf, trialOf } from './traffic.js';
 import { underWay } from './under-way.js';
 
-/** `outage`: why this manager has no majority, and what to do about it. */
+/** `outage`: why this manager has no quorum, and what to do about it. */
 export function* healthOf(facts: Facts, outage?: string): Steps<Omit<Health, 'leader_id'>> {
   const { view, now } = facts;
   const found = yield* survey(facts);
@@ -91,7 +94,10 @@ function reported({ incident, problems }: Trouble, silences: readonly Silence[],
   };
 }
 
-/** An incident lacks this label, so that the silence of a stack does not hide the loss of its data. */
+/**
+ * Returns the stack label for a volume or a network. Incidents lack this label, so that silencing a stack does not hide
+ * the loss of its data.
+ */
 function stackBehind({ kind, id }: Subject, { view }: Facts): { stack?: string } {
   const users = kind === 'volume' ? (view.volumes.get(id)?.services ?? []) : [];
   const owners = kind === 'network' ? [view.networks.get(id)] : users.map((name) => view.services.byName(name));

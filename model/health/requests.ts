@@ -1,4 +1,7 @@
-/** The rules about the answers of services with routes. */
+/**
+ * The health rules for the HTTP error rate of services with routes. A period holds a service's request counts between
+ * two samples, separately for stable tasks and canaries.
+ */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { formatSpan } from '../../lib/format.js';
 import type { Service } from '../../proto/types.js';
@@ -14,21 +17,21 @@ import type { Facts, Finding } from './problem.js';
 import { withoutRestarts } from './restarts.js';
 import type { ServiceState } from './slots.js';
 
-/** The shares of errors at which the two rules begin. */
+/** The error rates at which the two rules fire. */
 export const SOME_FAIL = 0.05;
 export const MOST_FAIL = 0.5;
-/** The rules look at the last minute, and further back until they have enough requests. */
+/** The rules examine the last minute, and go further back until they have enough requests. */
 const SPAN = { least: 60_000, most: 300_000 };
 const ENOUGH_REQUESTS = 20;
 const LEAST_ERRORS = 5;
-/** Errors that end within this time after a rollback have ended because of it. */
+/** Errors that end within this time after a rollback are considered fixed by the rollback. */
 const REMEDY_TAKES: Millis = 120_000;
 
 export const requestsFail =
   (least: number) =>
   ({ service, up }: ServiceState, facts: Facts): Finding | undefined => {
     const { now } = facts;
-    // Without tasks, 503 is the answer that the user has asked for.
+    // If the user has stopped all tasks, 503 is the expected response.
     if (servedRoutes(service).length === 0 || wantsNoTasks(service)) return undefined;
     const periods = withoutRestarts(sinceRemedy(service, facts), isBad, service, facts);
     const { tally, from } = latestOf(periods, now);
@@ -40,7 +43,7 @@ export const requestsFail =
     const until = endOf(periods);
     const move = blameOnMove(service, periods, LEAST_ERRORS, facts);
     if (move) return { title, text, until, ...move };
-    // Errors that are over need no rollback.
+    // Errors that have ended need no rollback.
     const found = { title, text, since: beginningOf(periods, from), until, suspectsChange: until === undefined };
     if (tally.timed > 0 || up === 0) return { ...found, advice: `Use "swarm service logs ${name}" to see why` };
     return {
@@ -54,7 +57,7 @@ export const requestsFail =
 const isBad = (period: Period | undefined): boolean =>
   period !== undefined && errorShare(bothSides(period)) >= SOME_FAIL;
 
-/** Returns a service's periods, without those before a rollback that has ended their errors. */
+/** Returns a service's periods, without those before a rollback that fixed the errors. */
 export function sinceRemedy({ id, spec }: Service, { view, measured }: Facts): readonly Period[] {
   const periods = measured.requestsOf(id);
   const deploys = view.stackRevisions.byStack(spec.labels[STACK_LABEL] ?? '');
@@ -76,14 +79,14 @@ export function latestOf(periods: readonly Period[], now: Millis): { tally: Tall
   return { tally, from };
 }
 
-/** Returns when the errors began: after the last period before `from` that had requests, and nearly no errors. */
+/** Returns when the errors began: after the last period before `from` that had requests and almost no errors. */
 function beginningOf(periods: readonly Period[], from: Millis): Millis {
   const shareIn = (period: Period): number => errorShare(bothSides(period));
   const good = periods.findLastIndex((period) => period.at <= from && shareIn(period) < SOME_FAIL);
   return periods.slice(good + 1).find((period) => shareIn(period) >= SOME_FAIL)?.at ?? from;
 }
 
-/** Returns when the errors ended, once two periods with requests have had nearly none. */
+/** Returns when the errors ended, once two periods with requests have had almost no errors. */
 export function endOf(periods: readonly Period[]): Millis | undefined {
   const after = periods.slice(periods.findLastIndex((period) => errorShare(bothSides(period)) >= SOME_FAIL) + 1);
   return after.filter((period) => bothSides(period).requests > 0).length >= 2 ? after[0]?.at : undefined;

@@ -1,4 +1,7 @@
-/** A service with one task has none for a moment while an update, a move or a backup restarts it. That is as planned. */
+/**
+ * Excludes planned restarts from the HTTP error rate. A service with one task is briefly down while an update, a move
+ * or a backup restarts that task.
+ */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import type { Service } from '../../proto/types.js';
 import { wantedReplicas } from '../service/stopped.js';
@@ -8,10 +11,12 @@ import { SAMPLE_EVERY } from '../usage/use.js';
 import type { Facts } from './problem.js';
 import { hasEndedByItself, isOnLostNode } from './slots.js';
 
-/** The errors of a longer restart are a problem, planned or not. */
+/** The errors of a longer restart count as a problem, even if it was planned. */
 const RESTART_MAX: Millis = 60_000;
 
-/** Leaves out the bad periods of planned restarts, unless the errors began before one or go on after it. */
+/**
+ * Omits the bad sample periods of planned restarts, unless the errors began before the restart or continue after it.
+ */
 export function withoutRestarts(
   periods: readonly Period[],
   isBad: (period: Period | undefined) => boolean,
@@ -28,7 +33,7 @@ export function withoutRestarts(
   return periods.filter((period) => !(isBad(period) && harmless.some((one) => isIn(period, one))));
 }
 
-/** Returns for each restart when the periods with its errors can have ended. */
+/** Returns for each planned restart the time span in which the periods with its errors can end. */
 function restartsOf({ id }: Service, facts: Facts): Span[] {
   const tasks = [...facts.view.tasks.byService(id)].filter(({ running_since }) => running_since !== '');
   return tasks
@@ -38,7 +43,7 @@ function restartsOf({ id }: Service, facts: Facts): Span[] {
       const next = tasks[at + 1];
       const [stopped, started] = [parseTime(old.updated_at), next ? parseTime(next.running_since) : facts.now];
       if (started < stopped || started - stopped > RESTART_MAX) return [];
-      // It was withdrawn from the proxies before it was told to stop.
+      // The old task was removed from the proxies before it was told to stop.
       const from = stopped - (isTerminal(old.status.state) ? 2 : 1) * SAMPLE_EVERY;
       return [{ from, until: started + 2 * SAMPLE_EVERY }];
     });

@@ -1,6 +1,10 @@
 /**
- * All rules. A new one is a function, a row here, and its words in catalog.ts. Within a table, and from table to table,
- * the rule that tells most comes first: it leads the message.
+ * The table of all health rules, which feed alerts and `swarm status`. A new rule needs a function, a row here, and a
+ * description in catalog.ts.
+ *
+ * Rules with the same `topic` are stages of one problem. `waits` is how long a problem must last before an alert, in
+ * multiples of the alert delay. Within a table, and from table to table, the most informative rule comes first: its
+ * problem leads the alert.
  */
 import { groupBy } from '../../lib/group-by.js';
 import { eachInSteps, mapInSteps, type Steps } from '../../lib/slices.js';
@@ -182,7 +186,7 @@ export const RULES = {
 export interface Survey {
   /** In the order of the rules. */
   problems: Problem[];
-  /** By their ids. */
+  /** By service id. The stacks are keyed by name. */
   services: ReadonlyMap<string, ServiceState>;
   stacks: ReadonlyMap<string, StackState>;
 }
@@ -190,7 +194,10 @@ export interface Survey {
 const subjectOfNetwork = ({ id, spec }: Network): Subject => ({ kind: 'network', id, name: spec.name });
 const subjectOfTarget = ({ id, spec }: BackupTarget): Subject => ({ kind: 'backup_target', id, name: spec.name });
 
-/** Finds what is wrong. Each subject is judged as it is at its step. */
+/**
+ * Runs all rules. The generator yields between steps, so each subject is evaluated in the state that it has at its
+ * step.
+ */
 export function* survey(facts: Facts): Steps<Survey> {
   const { view, now } = facts;
   // A service must be read in the same step as its tasks.
@@ -246,7 +253,7 @@ export function* survey(facts: Facts): Steps<Survey> {
     }
   }
   yield* apply(NODE_RULES, [...view.nodes.values()], (node) => ({ kind: 'node', id: node.id, name: nodeName(node) }));
-  // A standby that does not run is no outage. Its volume reports it.
+  // A standby database that does not run is not an outage. The rules for its volume report it.
   const judged = services.filter(({ service }) => !isStandby(service.spec.labels));
   yield* apply(SERVICE_RULES, judged, ({ service: { id, spec } }) => ({ kind: 'service', id, name: spec.name }));
   yield* apply(STACK_RULES, stacks, ({ name }) => ({ kind: 'stack', id: name, name }));

@@ -1,4 +1,7 @@
-/** The rule about a password that serves both the managers' backups and volumes. */
+/**
+ * The health rule for a backup target whose password protects both the managers' backups and volume backups. Workers
+ * need the password for volumes, but must not be able to read the managers' backups.
+ */
 import { parseTime } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { BackupTarget } from '../../proto/types.js';
@@ -16,7 +19,7 @@ export function sharedPassword(target: BackupTarget, { view }: Facts): Finding |
   return { title, text: `${title}: ${why}`, since: parseTime(target.updated_at), advice: nextStep(view, target) };
 }
 
-/** One step at a time, so that the managers always have a backup. */
+/** Advises one step at a time, so that the managers always have a backup. */
 function nextStep(view: HealthView, { spec, managers_status: status }: BackupTarget): string {
   const { name, managers_schedule: schedule } = spec;
   if (schedule === '') {

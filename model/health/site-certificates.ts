@@ -1,4 +1,4 @@
-/** The rules about the certificates of a service's routes. */
+/** The health rules for the TLS certificates of a service's routes. */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { formatSpan } from '../../lib/format.js';
 import { someOf } from '../../lib/some-of.js';
@@ -8,7 +8,7 @@ import { servedRoutes } from '../route/hosts.js';
 import type { Facts, Finding } from './problem.js';
 import type { ServiceState } from './slots.js';
 
-/** Time for the proxies to start, and for a first order. */
+/** The time for the proxies to start, and for the first certificate order to complete. */
 const FIRST_ORDER: Millis = 2 * 60_000;
 
 type Bad = Exclude<CertificateReport['state'], 'valid'>;
@@ -19,7 +19,10 @@ const WORDS: Record<Bad, (hosts: string, left: Millis) => [title: string, more: 
   pending: (hosts) => [`there is no certificate for ${hosts}`, 'Visitors cannot use HTTPS'],
 };
 
-/** The cause is only a detail, since it may quote what any server has answered. */
+/**
+ * Creates the rule for one state. The cause goes only into `detail`, which is not sent in alerts, because it may quote
+ * the response of any server.
+ */
 export const siteCertificateRule =
   (state: Bad) =>
   ({ service }: ServiceState, { view, now }: Facts): Finding | undefined => {

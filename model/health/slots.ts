@@ -1,4 +1,7 @@
-/** Tells for each slot of a service whether it serves, and if not, whether that is as planned. */
+/**
+ * Determines for each slot (replica position) of a service whether it serves, and if not, whether that is planned. The
+ * health rules for services build on this.
+ */
 import { parseTime, type Millis, type Nanos } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
 import type { Service, Task } from '../../proto/types.js';
@@ -11,30 +14,36 @@ import { awaitsPort, isPortOverdue } from '../task/readiness.js';
 import { isOwnEnd, isTerminal, isWanted } from '../task/state.js';
 import type { Facts } from './problem.js';
 
-/** Time for a task to get its image and to become ready. It is no waiting time of alerts, and does not change with them. */
+/** How long a task may take to get its image and become ready. It is independent of the alert delay setting. */
 export const START_MAX: Millis = 15 * 60_000;
 /** A routed port that stays closed for longer is more likely wrong than slow. */
 const PORT_MAX: Millis = 60_000;
-/** With such a restart delay, a task that ends well is meant to run from time to time. */
+/** With at least this restart delay, a task that exits successfully is meant to run periodically. */
 const REST_MIN: Nanos = 30e9;
 
-/** The slot lacks a task, and nobody has planned that. */
+/** The states in which a slot lacks a task, and that is not planned. */
 const HURT = ['lost', 'awaits_data', 'held', 'no_place', 'not_ready', 'failed', 'slow'] as const;
 
 export interface Slot {
-  /** `starting`: as planned, such as in an update, a drain or a hold. `idle`: it needs no task at present. */
+  /**
+   * `starting`: a planned gap, as in an update, a drain or a volume operation. `idle`: the slot currently needs no
+   * task. `held`: the task is held back to protect its data. `no_place`: the task cannot be scheduled.
+   */
   state: 'up' | 'starting' | 'idle' | (typeof HURT)[number];
-  /** The task that shows the state. */
+  /** The task that determines the state. */
   task: Task;
-  /** All of them, the oldest first. */
+  /** All tasks of the slot, oldest first. */
   tasks: readonly Task[];
 }
 
 export interface ServiceState {
   service: Service;
-  /** None if it wants no tasks, or is at rest. Canaries are left out: their failure pauses the update. */
+  /**
+   * Empty if the service should have no tasks, or is in a steady state. Canaries are omitted: their failure pauses the
+   * update.
+   */
   slots: readonly Slot[];
-  /** The slots that lack a task although they should have one. None for a job. */
+  /** The slots that lack a task although they should have one. Empty for a job. */
   hurt: readonly Slot[];
   up: number;
   wanted: number;
@@ -53,8 +62,8 @@ export function stateOf(service: Service, facts: Facts): ServiceState {
 }
 
 /**
- * Returns the number of a service's tasks if they all serve, and no rule could find anything in its slots. That holds
- * for nearly all services, and saves most of the work.
+ * Returns the number of a service's tasks if they all serve, and no rule could find a problem in its slots. This fast
+ * path applies to nearly all services, and saves most of the work.
  */
 function countAtRest(service: Service, tasks: readonly Task[], facts: Facts): number | undefined {
   if (isJob(service.spec)) return undefined;
@@ -66,7 +75,7 @@ function countAtRest(service: Service, tasks: readonly Task[], facts: Facts): nu
       if (task.canary || !isUp(task) || isOnLostNode(task, facts)) return undefined;
       up++;
     } else if (hasEndedByItself(task)) {
-      // Only its slots tell how many tasks a global service should have.
+      // Only the slots of a global service show how many tasks it should have.
       if (replicas === undefined || facts.now - parseTime(task.updated_at) < memory) return undefined;
     }
   }
@@ -79,7 +88,7 @@ const byAge = (a: Task, b: Task): number => (a.created_at < b.created_at ? -1 : 
 export const isOnLostNode = ({ node_id }: Task, { view }: Facts): boolean =>
   view.nodes.get(node_id)?.status.state === 'down';
 
-/** Whether the task ended without an order, and not with its node or engine. */
+/** Whether the task exited without being told to stop, and not because its node or engine went down (`unheard`). */
 export const hasEndedByItself = ({ status }: Task): boolean => isOwnEnd(status.state) && !status.unheard;
 export const hasFailed = (task: Task): boolean => hasEndedByItself(task) && task.status.state !== 'complete';
 export const hasNoPlace = ({ status }: Task): boolean =>
@@ -89,7 +98,7 @@ export const hasNoPlace = ({ status }: Task): boolean =>
     ? taskReason(status) !== 'volume_held' && taskReason(status) !== 'awaits_volume'
     : taskReason(status) === 'awaits_addresses');
 
-/** Whether the task has done its work, and is not meant to start again at once. */
+/** Whether the task has completed, and is not meant to restart immediately. */
 export function isDone(task: Task): boolean {
   const { condition = 'any', delay = 0 } = task.spec.restart_policy ?? {};
   return task.status.state === 'complete' && !task.status.unheard && (condition !== 'any' || delay >= REST_MIN);
@@ -101,7 +110,7 @@ function slotWith(tasks: readonly Task[], facts: Facts): Slot | undefined {
   if (serving) return slot('up', serving);
   const task = tasks.findLast(isWanted) ?? tasks.at(-1);
   if (!task) return undefined;
-  // A global service needs no task on a node that is away.
+  // A global service needs no task on a node that is down, drained or removed.
   const node = facts.view.nodes.get(task.node_id);
   if (task.slot === 0 && (!node || node.status.state === 'down' || node.spec.availability === 'drain'))
     return slot('idle', task);
@@ -119,7 +128,7 @@ function slotWith(tasks: readonly Task[], facts: Facts): Slot | undefined {
 const lacksPort = (task: Task, { now }: Facts): boolean =>
   isPortOverdue(task) || (awaitsPort(task) && now - parseTime(task.updated_at) > PORT_MAX);
 
-/** Judges a task that does not run yet by what has happened to the one before it. */
+/** Classifies a task that does not run yet by what happened to the previous task of its slot. */
 function onItsWay(task: Task, before: Task | undefined, facts: Facts): [Slot['state'], Task] {
   if (before && isOnLostNode(before, facts) && wasLostWith(before, facts)) return ['lost', before];
   const isStopping = before !== undefined && before.status.state === 'running';
@@ -132,7 +141,7 @@ function onItsWay(task: Task, before: Task | undefined, facts: Facts): [Slot['st
   return [!waitsForOthers && facts.now - parseTime(task.updated_at) > START_MAX ? 'slow' : 'starting', task];
 }
 
-/** Whether the task still ran when its node went down. After a drain, it did not. */
+/** Whether the task was still running when its node went down, unlike a task that was drained before. */
 export function wasLostWith({ status, updated_at, node_id }: Task, { view }: Facts): boolean {
   return !isTerminal(status.state) || updated_at >= (view.nodes.get(node_id)?.status.down_since ?? '');
 }

@@ -1,4 +1,7 @@
-/** The rules about databases with `x-standby`. */
+/**
+ * The health rules for databases with `x-standby`: a second PostgreSQL server that is kept in sync, and is promoted if
+ * the primary is lost.
+ */
 import { parseTime } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { StandbyStatus, Volume } from '../../proto/types.js';
@@ -74,7 +77,7 @@ export function databaseUnprotected(volume: Volume, { view, now }: Facts): Findi
   return {
     title,
     text: `${title}: ${isInSync(volume) ? ofPair : 'no standby is in sync, so it cannot fail over'}`,
-    // It may quote what PostgreSQL has printed.
+    // Only a detail, which is not sent in alerts, since it may quote PostgreSQL's output.
     detail: waits_for,
     since: now,
     advice: advice[trouble],
@@ -102,9 +105,10 @@ export function logicalSlotsAtRisk(volume: Volume, { now }: Facts): Finding | un
   };
 }
 
+/** A stale copy is a copy of a volume that another copy has replaced. */
 export function staleCopiesPiledUp(volume: Volume, { view, now }: Facts): Finding | undefined {
   const stale = volume.copies.filter(({ state }) => state === 'stale');
-  // Nobody is advised to delete a copy that may be needed soon.
+  // Never advise deleting a copy that may be needed soon.
   if (stale.length < limits.standby_stale_copies || !isInSync(volume) || isTrueCopyLost(volume, view)) return undefined;
   const title = `volume ${volume.id} has ${stale.length} stale copies`;
   return {

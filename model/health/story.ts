@@ -1,4 +1,4 @@
-/** The words about one cause, which alerts and `swarm status` share. */
+/** Summarizes a group of problems that share one cause. Alerts and `swarm status` both use these texts. */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { cut } from '../../lib/cut.js';
 import { formatSpan } from '../../lib/format.js';
@@ -12,18 +12,18 @@ import { keyOf, type Facts, type Problem, type Subject } from './problem.js';
 import { earliest } from './tasks.js';
 
 export interface Story extends Blame {
-  /** The problem that tells most. */
+  /** The most informative problem. */
   lead: Problem;
   severity: Incident['severity'];
-  /** The problems that the title names. */
+  /** The problems that the title covers. */
   titled: Problem[];
-  /** What else is wrong for the same cause. */
+  /** The other problems with the same cause. */
   others: Problem[];
 }
 
-/** `problems`: those of one trouble, in its order. Undefined: there are none. */
+/** `problems`: the problems of one group, root causes first. Returns undefined if there are none. */
 export function storyOf(problems: readonly Traced[], facts: Facts): Story | undefined {
-  // A line about a service's failures also says how many tasks it has.
+  // The line about a service's failures also says how many tasks it has, so both topics share one line.
   const lineOf = ({ subject, rule }: Problem): string =>
     keyOf(subject, rule.topic === 'failures' ? 'tasks' : rule.topic);
   const [lead, ...others] = [...groupBy(problems, lineOf).values()].flatMap((same) => same.slice(0, 1));
@@ -37,20 +37,23 @@ export function storyOf(problems: readonly Traced[], facts: Facts): Story | unde
   };
 }
 
-/** Returns when the problems of the title began. The incident may know more: the tasks that showed it may be gone. */
+/**
+ * Returns when the problems in the title began. The stored incident may know an earlier time, since the tasks that
+ * showed the problem may be gone.
+ */
 export function beginningOf({ lead, titled }: Story, incident: Incident | undefined): Millis {
   const isSame =
     incident?.titled.includes(lead.key) && (incident.rule === lead.rule.code || lead.rule.topic === 'lost');
   return earliest([...titled.map(({ since }) => since), ...(incident && isSame ? [parseTime(incident.since)] : [])]);
 }
 
-/** Returns when the last of these problems has ended. Undefined: one of them lasts, or there are none. */
+/** Returns when the last of the problems ended. Returns undefined if any of them continues, or there are none. */
 export function endOf(problems: readonly Problem[]): Millis | undefined {
   const ends = problems.flatMap(({ until }) => until ?? []);
   return ends.length > 0 && ends.length === problems.length ? Math.max(...ends) : undefined;
 }
 
-/** Returns the text of an alert. Of the other problems, it tells as many as fit. */
+/** Returns the text of an alert. It lists as many of the other problems as fit. */
 export function textOf(story: Story): string {
   const { lead, before, others } = story;
   const most = limits.notice_text_bytes_max;
@@ -78,7 +81,7 @@ export function allClearOf({ title, afterwards }: Incident, lasted: Millis): { t
   };
 }
 
-/** Returns the names by which receivers and silences can select a subject. */
+/** Returns the labels by which alert receivers and silences can select a subject. */
 export function labelsOf({ kind, id, name }: Subject, { view }: Facts): Record<string, string> {
   const stack = kind === 'service' ? view.services.get(id)?.spec.labels[STACK_LABEL] : undefined;
   return { [kind]: name, ...(stack !== undefined && { stack }) };

@@ -1,4 +1,4 @@
-/** The rule about overlay networks that overlap with a route of a host. */
+/** The health rule for overlay networks whose subnet overlaps with an IP route of a host. */
 import { formatBlock, isWithin, overlaps, parseBlock, type Block } from '../../lib/ip.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { mapInSteps, type Steps } from '../../lib/slices.js';
@@ -24,7 +24,7 @@ export function* subnetOverlaps(view: HealthView): Steps<Overlap[]> {
   const found = yield* mapInSteps(view.networks.values(), (network) => {
     const subnet = parseBlock(network.state?.ipam[0]?.subnet ?? '');
     if (!subnet || network.pending_delete) return [];
-    // Whoever chooses a pool inside a wider route has set these addresses aside for the swarm.
+    // A user who chooses an address pool inside a wider route has reserved these addresses for the swarm.
     const isReserved = ({ block }: SharedSubnet): boolean =>
       pools.some((pool) => pool.prefix > block.prefix && isWithin(subnet, pool));
     const all = routes.filter(({ block }) => overlaps(block, subnet));

@@ -1,4 +1,4 @@
-/** The rules about the tasks of services and jobs. */
+/** The health rules for the tasks of services and jobs. */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { cut } from '../../lib/cut.js';
 import { counted } from '../../lib/format.js';
@@ -20,10 +20,10 @@ import { alertSettingsOf } from './labels.js';
 import type { Facts, Finding } from './problem.js';
 import { hasEndedByItself, hasFailed, hasNoPlace, isDone, type ServiceState, type Slot } from './slots.js';
 
-/** So many short lives in a row are a loop. */
+/** This many consecutive short-lived tasks count as a crash loop. */
 export const LOOP_MIN = 3;
 export const SHORT_LIFE: Millis = 5 * 60_000;
-/** A task that ends well so soon was not meant to. */
+/** A successful exit within this time counts as a crash too. */
 const MOMENT: Millis = 10_000;
 export const REASON_BYTES_MAX = 250;
 
@@ -59,7 +59,7 @@ export function crashLoop(state: ServiceState, facts: Facts): Finding | undefine
   const last = loops[0]?.at(-1);
   if (!last) return undefined;
   const since = earliest(loops.flat().map(endOf));
-  // If this version has worked, the cause is most likely on its host.
+  // If this version has worked before, the cause is most likely on the host.
   const canSwitchOver = (volume: Volume): boolean => isInSync(volume) && facts.explainUnmovable?.(volume) === undefined;
   const paired = last.ran_well ? volumesUsedBy(last, facts.view).find(canSwitchOver) : undefined;
   const switchover =
@@ -75,7 +75,9 @@ export function crashLoop(state: ServiceState, facts: Facts): Finding | undefine
   };
 }
 
-/** Returns the tasks of a slot's loop, or none. The loop is over when a task has lived twice as long as these. */
+/**
+ * Returns the tasks of a slot's crash loop, or none. The loop is over once a task has run twice as long as any of them.
+ */
 function crashesOf({ state, tasks }: Slot, service: Service, now: Millis): Task[] {
   const newest = tasks.at(-1);
   if (!newest || state === 'idle' || (tasks.length < LOOP_MIN && newest.crashes < LOOP_MIN)) return [];
@@ -95,7 +97,7 @@ function crashesOf({ state, tasks }: Slot, service: Service, now: Millis): Task[
 const isCrash = (task: Task): boolean =>
   hasEndedByItself(task) && !isDone(task) && lifeOf(task) < (hasFailed(task) ? SHORT_LIFE : MOMENT);
 
-/** Whether these tasks of one slot, the oldest first, have been in a loop, and none has lived long since. */
+/** Whether the tasks of one slot (oldest first) have been in a crash loop, and no task has run for long since. */
 export function endsInLoop(tasks: readonly Task[], now: Millis): boolean {
   const hasLasted = (task: Task): boolean =>
     (isTerminal(task.status.state) ? lifeOf(task) : now - parseTime(task.running_since)) >= SHORT_LIFE;
@@ -103,7 +105,7 @@ export function endsInLoop(tasks: readonly Task[], now: Millis): boolean {
   return since.filter(isCrash).length >= LOOP_MIN || since.some(({ crashes }) => crashes >= LOOP_MIN);
 }
 
-/** A job with a schedule counts as failed until a later run has done that work. */
+/** A scheduled job counts as failed until a later run has completed the failed work. */
 export function jobFailed({ service, slots }: ServiceState): Finding | undefined {
   const { spec, job_status: status } = service;
   if (!isJob(spec)) return undefined;
@@ -148,7 +150,7 @@ export function noTask(state: ServiceState, facts: Facts): Finding | undefined {
   return state.up === 0 ? shortOf(state, state.hurt, 'is down', facts) : undefined;
 }
 
-/** Tasks without a place have a rule of their own, which waits longer. */
+/** Tasks that cannot be scheduled have their own rule, with a longer delay. */
 export function tooFewTasks(state: ServiceState, facts: Facts): Finding | undefined {
   if (state.up >= (alertSettingsOf(state.service.spec).minTasks ?? state.wanted)) return undefined;
   const hurt = state.hurt.filter((slot) => slot.state !== 'no_place');
@@ -171,13 +173,13 @@ function shortOf(state: ServiceState, hurt: readonly Slot[], words: string, fact
   };
 }
 
-/** This also finds the task of a job, and one that an update waits for while the old one still serves. */
+/** Also finds the task of a job, and a task that an update waits for while the old task still serves. */
 export function taskPending({ service, slots, up }: ServiceState, { now }: Facts): Finding | undefined {
   if (up >= (alertSettingsOf(service.spec).minTasks ?? Infinity)) return undefined;
   const pending = slots.flatMap(({ state, tasks }) => {
     const task = tasks.at(-1);
     if (!task || state === 'idle' || !isWanted(task) || !hasNoPlace(task)) return [];
-    // The place may be about to become free.
+    // The resources that the task needs may be about to become free.
     const isPlanned = task.replaces !== '' || now - parseTime(task.created_at) < SHORT_LIFE;
     return (state === 'up' || state === 'starting') && isPlanned ? [] : [task];
   });
@@ -192,7 +194,7 @@ export function taskPending({ service, slots, up }: ServiceState, { now }: Facts
   };
 }
 
-/** While the host of a node that is down answers, a service without another task still gets its traffic there. */
+/** While the host of a down node still answers, a service without another task keeps getting its traffic there. */
 function describeUnreported({ service, slots, up, wanted }: ServiceState, { view }: Facts): string | undefined {
   if (up > 0 || isJob(service.spec)) return undefined;
   const nodes = slots.flatMap(({ task }) => {
@@ -216,7 +218,10 @@ function whyHurt({ state, task }: Slot, { view }: Facts): string {
   return state === 'lost' && node ? `node ${nodeName(node)} is down` : failureOf(task);
 }
 
-/** Says why a task has ended. Its error may quote what it has printed, unless it never had a container. */
+/**
+ * Describes why a task has ended. The task's error may quote its output, so the error is used only if it cannot contain
+ * any.
+ */
 export function failureOf(task: Task): string {
   const { status } = task;
   const reason = taskReason(status);
@@ -226,7 +231,7 @@ export function failureOf(task: Task): string {
   if (reason === 'never_ready') return 'it does not become ready';
   if (reason === 'port_overdue') return cut(status.err, REASON_BYTES_MAX);
   if (reason === 'start_failed') return 'its container does not start';
-  if (reason === 'answered_worse') return status.err; // the leader's words and figures
+  if (reason === 'answered_worse') return status.err; // written by the leader
   if (status.state === 'rejected')
     return status.final ? 'its templates are invalid' : cut(status.err, REASON_BYTES_MAX);
   const code = status.container_status?.exit_code ?? 0;
@@ -243,7 +248,7 @@ export const seeWhyNowhere = (task: Task): string =>
 const runs = ({ service, up, wanted }: ServiceState): string =>
   `${service.spec.name} runs ${up} of ${counted(wanted, 'task')}`;
 
-/** By the managers' clock, unlike the time in its status. */
+/** Uses the managers' clock, unlike the timestamp in the task's status. */
 const endOf = ({ updated_at }: Task): Millis => parseTime(updated_at);
 const lifeOf = (task: Task): Millis => (task.running_since === '' ? 0 : endOf(task) - parseTime(task.running_since));
 export const earliest = (times: readonly Millis[]): Millis => times.reduce((a, b) => Math.min(a, b));

@@ -1,4 +1,7 @@
-/** All times of alerts are multiples of one setting, so that they keep their order when a user changes it. */
+/**
+ * All alert timings are multiples of one setting (`--alert-delay`), so that they keep their order when a user changes
+ * it.
+ */
 import { nanosToMillis, type Millis, type Nanos } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { formatDuration } from '../../lib/units.js';
@@ -7,13 +10,16 @@ import type { Cluster } from '../../proto/types.js';
 const DEFAULT_DELAY: Nanos = 30e9;
 
 export interface Times {
-  /** The unit of the rules' waiting times. */
+  /** The unit of the rules' delays. */
   delay: Millis;
-  /** How long a new leader leaves nodes and tasks to return, before any waiting time begins. */
+  /** How long a new leader gives nodes and tasks to come back, before the delay of any rule begins. */
   settle: Millis;
-  /** How long a problem must be gone to be over. */
+  /** How long a problem must be absent to count as resolved. */
   calm: Millis;
-  /** How long an event counts as a problem. That is enough for a leader that is elected right after it. */
+  /**
+   * How long a one-time event counts as a problem. This is long enough for a leader that is elected right after the
+   * event.
+   */
   event: Millis;
 }
 

@@ -1,4 +1,4 @@
-/** The figures behind the verdict: what visitors get from each service, and from its canaries. */
+/** The request statistics for `swarm status`: the HTTP responses of each service, and of its canaries. */
 import { parseTime } from '../../lib/clock.js';
 import type { Answers } from '../../proto/gen/swarm/v1/Answers.js';
 import type { Traffic } from '../../proto/gen/swarm/v1/Traffic.js';
@@ -13,7 +13,7 @@ import type { Facts } from './problem.js';
 import { latestOf, sinceRemedy } from './requests.js';
 import { wayBackFrom } from './way-back.js';
 
-/** It covers the same time as the rules about requests. Undefined: no proxy has reported the service. */
+/** Covers the same time window as the error rate rules. Returns undefined if no proxy has reported on the service. */
 export function trafficOf(service: Service, facts: Facts): Traffic | undefined {
   const { spec } = service;
   const periods = servedRoutes(service).length > 0 ? sinceRemedy(service, facts) : [];
@@ -22,7 +22,9 @@ export function trafficOf(service: Service, facts: Facts): Traffic | undefined {
   return last && last.at > from ? { service: spec.name, answers: answersOf(tally, last.at - from) } : undefined;
 }
 
-/** Undefined: the service has no canaries that could be promoted. */
+/**
+ * Compares a service's canaries with its stable tasks. Returns undefined if it has no canaries that could be promoted.
+ */
 export function trialOf(service: Service, facts: Facts): Trial | undefined {
   if (!awaitsPromotion(service) || service.stopped) return undefined;
   const { id, spec, update_status: status } = service;
@@ -31,7 +33,7 @@ export function trialOf(service: Service, facts: Facts): Trial | undefined {
     abort: wayBackFrom({ subject: { kind: 'service', id, name: spec.name } }, facts),
   };
   if (routePortsOf(spec).length === 0) return { ...trial, stable: null, canary: null };
-  // An earlier period may count the canaries of the update before.
+  // An earlier period may include the canaries of the previous update.
   const began = parseTime(status?.started_at ?? '');
   const periods = facts.measured.requestsOf(id).filter(({ at }) => at - SAMPLE_EVERY >= began);
   const { stable, canary } = sumOfSides(periods);

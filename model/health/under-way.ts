@@ -1,4 +1,7 @@
-/** Sentences about planned work. It is no problem, but explains why the cluster is not at rest. */
+/**
+ * Describes planned work that is in progress, for `swarm status`. Such work is not a problem, but explains why the
+ * cluster is not in a steady state.
+ */
 import { parseTime } from '../../lib/clock.js';
 import { counted, formatSpan } from '../../lib/format.js';
 import { someOf } from '../../lib/some-of.js';

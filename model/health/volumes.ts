@@ -1,4 +1,7 @@
-/** The rules about the data of volumes. */
+/**
+ * The health rules for the data of volumes. A "doubt" is a reason to be unsure where a volume's current data is. A
+ * volume is "split" if another copy may have data that the copy in use lacks.
+ */
 import { parseTime } from '../../lib/clock.js';
 import type { Volume } from '../../proto/types.js';
 import { nodeName } from '../node/name.js';
@@ -27,12 +30,15 @@ export const doubtRule =
     return { title: `volume ${volume.id} ${what}`, text, advice, since: since ? parseTime(since) : now };
   };
 
-/** A volume that may do without its data, or that no service uses, need not wake anybody. */
+/**
+ * Finds a split that is critical. A volume that may start empty after a loss, or that no service uses, is not urgent.
+ */
 export const preciousSplit = (volume: Volume, facts: Facts): Finding | undefined =>
   volume.in_use && mayLackData(volume) && onLossOf(volume, facts.view.cluster()) !== 'empty'
     ? doubtRule('split')(volume, facts)
     : undefined;
 
+/** Finds a named volume that gets no data, because a VOLUME of the image is mounted inside it. */
 export function shadowedVolume({ id, name, node_id }: Volume, { view, measured, now }: Facts): Finding | undefined {
   const node = view.nodes.get(node_id);
   const anonymous = measured.ofNode(node_id)?.anonymous?.volumes ?? [];

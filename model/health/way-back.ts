@@ -1,3 +1,7 @@
+/**
+ * Chooses the rollback that alerts and `swarm status` recommend for a problem. The wire type `WayBack` names a stack or
+ * a service, and the revision to roll back to.
+ */
 import { HOUR, parseTime, type Millis } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { WayBack } from '../../proto/gen/swarm/v1/WayBack.js';
@@ -9,10 +13,13 @@ import { hasFailed, hasTasks, rollbackTarget } from '../revision/stack-history.j
 import { isSameTask } from '../revision/version.js';
 import type { Facts, HealthView, Problem } from './problem.js';
 
-/** A version that has run well for longer is not suspected. */
+/** A version that has been stable for longer than this is not suspected of causing a problem. */
 export const RECENT: Millis = 6 * HOUR;
 
-/** Returns the rollback that undoes the change before a problem. Null: there is none, or that change was one itself. */
+/**
+ * Returns the rollback that undoes the change before a problem. Returns null if there is no such change, or if it was
+ * itself a rollback.
+ */
 export function wayBackFrom({ subject }: Pick<Problem, 'subject'>, { view }: Facts): WayBack | null {
   if (subject.kind === 'stack') return stackWayBack(view.stackRevisions.byStack(subject.id));
   const service = subject.kind === 'service' ? view.services.get(subject.id) : undefined;
@@ -28,14 +35,14 @@ export function wayBackFrom({ subject }: Pick<Problem, 'subject'>, { view }: Fac
   return target && hasTasks(target, service.spec) ? null : stackWayBack(history);
 }
 
-/** Returns the rollback that undoes a stack's last deploy. It names its revision, so that a second run does no harm. */
+/** Returns the rollback that undoes a stack's last deploy. It names the target revision, so that it is idempotent. */
 export function stackWayBack(history: readonly StackRevision[]): WayBack | null {
   const target = history.at(-1)?.cause === 'deployed' ? rollbackTarget(history) : undefined;
   if (!target || target.services.length === 0 || hasFailed(target)) return null;
   return { stack: target.stack, service: '', revision: target.number };
 }
 
-/** Whether the stack's services are as its last revision has made them. */
+/** Whether the stack's services still run the task templates of its last revision. */
 export function isInForce(history: readonly StackRevision[], { services }: HealthView): boolean {
   const isKept = (spec: ServiceSpec): boolean => {
     const live = services.byName(spec.name);
@@ -44,7 +51,7 @@ export function isInForce(history: readonly StackRevision[], { services }: Healt
   return history.at(-1)?.services.every(isKept) ?? false;
 }
 
-/** Adds the command to go back to the advice about a problem, if that began at `since`, soon after a change. */
+/** Appends the rollback command to `advice` if the problem, which began at `since`, followed soon after a change. */
 export function orGoBack(advice: string, { id, spec }: Service, since: Millis, facts: Facts): string {
   const { view } = facts;
   const change = lastTaskChange(view.serviceRevisions.byService(id));
@@ -63,7 +70,10 @@ export function withWayBack(advice: string, back: WayBack | null): string {
   return `${advice}. To go back to the ${stack ? 'last good release' : 'version before'}, use "swarm ${command}"`;
 }
 
-/** Returns the revision that a rollback must name, if undoing the service's last change would keep its tasks. */
+/**
+ * Returns the revision that a rollback must name explicitly, if undoing only the service's last change would keep its
+ * tasks.
+ */
 export function fartherBack({ id }: Service, { view }: Facts): number | undefined {
   const history = view.serviceRevisions.byService(id);
   return lastTaskChange(history) === history.at(-1) ? undefined : beforeLastTaskChange(history)?.number;
@@ -72,7 +82,7 @@ export function fartherBack({ id }: Service, { view }: Facts): number | undefine
 function beforeLastTaskChange(history: readonly ServiceRevision[]): ServiceRevision | undefined {
   const change = lastTaskChange(history);
   if (!change || change.cause === 'rolled_back') return undefined;
-  // Later revisions changed only other settings, so a return to one of them would keep the tasks.
+  // Later revisions changed only other settings, so a rollback to any of them would keep the tasks.
   const earlier = earlierVersion(history.slice(0, history.indexOf(change) + 1));
   return earlier && !isSameTask(earlier.spec.task_template, change.spec.task_template) ? earlier : undefined;
 }

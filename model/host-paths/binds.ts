@@ -1,18 +1,18 @@
-/** The paths of a host that tasks mount, and in which of them they keep data. Pure. */
+/** Classifies the host paths that tasks bind-mount: system paths, and paths in which a task may keep data. */
 import type { ServiceSpec, TaskSpec } from '../../proto/types.js';
 import { SHARED_PATHS_LABEL } from '../labels.js';
 import { isSoleUser } from '../volume/binding.js';
 import { lastingName, type Mounter } from '../volume/names.js';
 import { cleanPath } from './entries.js';
 
-/** A task mounts these to reach its own host, whichever that is. */
+/** Paths that never hold a task's data, nor does anything below them. A task mounts them to reach its current host. */
 const SYSTEM_TREES = [
   ...['/dev', '/proc', '/sys', '/boot', '/run', '/var/run', '/var/lock', '/tmp', '/var/tmp', '/var/log'],
   ...['/bin', '/sbin', '/lib', '/usr/bin', '/usr/sbin', '/usr/lib', '/usr/share/zoneinfo'],
   ...['/etc/localtime', '/etc/timezone', '/etc/hosts', '/etc/hostname', '/etc/resolv.conf', '/etc/machine-id'],
   ...['/etc/passwd', '/etc/group', '/etc/ssl/certs', '/var/lib/docker/containers'],
 ];
-/** The same, but folders in them may have data. */
+/** System folders that hold no data themselves, although their subfolders may. "" is the root. */
 const SYSTEM_FOLDERS = ['', '/etc', '/usr', '/var', '/var/lib/docker', '/var/lib/docker/volumes'];
 
 const withoutEnd = (path: string): string => path.replace(/\/$/, '');
@@ -25,7 +25,10 @@ export const mayHaveData = (path: string): boolean =>
   !SYSTEM_FOLDERS.includes(withoutEnd(path)) &&
   !SYSTEM_TREES.some((tree) => isWithin(path, tree));
 
-/** Whether a new host lacks what is there. That includes a project which was checked out in a temporary folder. */
+/**
+ * Whether the path has a user's files, which a new host would lack. That includes a project checked out in a temporary
+ * folder.
+ */
 export const isUsersPath = (path: string): boolean => mayHaveData(path.replace(/^(\/var)?\/tmp\/(?=[^.])/, '/home/'));
 
 /** Returns the sources of the writable bind mounts that may have data. They may be templates. */
@@ -39,15 +42,17 @@ export const unsharedFolders = (spec: ServiceSpec): string[] =>
 
 export interface Bind {
   path: string;
-  /** As in the specification. It may be a template. */
+  /** As written in the specification, so it may be a template. */
   source: string;
-  /** The engine creates the path if it is missing. */
+  /** Whether the engine creates the path if it is missing. */
   creates: boolean;
-  /** The task may keep data there. */
+  /** Whether the task may keep data there. */
   writes: boolean;
 }
 
-/** Returns each path once. One that depends on the node or on the task's id is left out: nobody is asked about it. */
+/**
+ * Returns each path once. Omits paths that depend on the node or on the task's id: nodes are not queried about those.
+ */
 export function bindsOf(task: Mounter): Bind[] {
   const { mounts } = task.spec.container_spec;
   if (!mounts.some(({ type }) => type === 'bind')) return [];
@@ -63,15 +68,16 @@ export function bindsOf(task: Mounter): Bind[] {
   return [...binds.values()];
 }
 
-/** Whether a user has said that all nodes have the same files at the path. */
+/** Whether a user has declared by a label that all nodes have the same files at the path. */
 export function isDeclaredShared({ labels }: Pick<ServiceSpec, 'labels'>, path: string): boolean {
   const folders = labels[SHARED_PATHS_LABEL]?.split(',').map((folder) => folder.trim()) ?? [];
   return folders.some((folder) => folder.startsWith('/') && isWithin(path, cleanPath(folder)));
 }
 
 /**
- * Whether the task goes where the data of the path is. Otherwise the path has no data, or the same on all nodes, or
- * several tasks each use that of their own node. `spec`: that of the task's service now.
+ * Whether the task must be scheduled on the node that has the path's data. That is not so if the path has no data, has
+ * the same data on all nodes, or several tasks each use their own node's copy. `spec`: the current specification of the
+ * task's service.
  */
 export const followsData = (spec: ServiceSpec, { path, source }: Bind, task: Mounter): boolean =>
   mayHaveData(path) && isSoleUser(spec, source, task) && !isDeclaredShared(spec, path);

@@ -1,3 +1,4 @@
+/** The calls with which managers ask a node what exists at paths of its host, such as the sources of bind mounts. */
 import type { HostPath } from '../../proto/types.js';
 
 export type PathFinding = Pick<HostPath, 'content' | 'shared'> & Partial<Pick<HostPath, 'real_path'>>;
@@ -5,8 +6,8 @@ export type PathFinding = Pick<HostPath, 'content' | 'shared'> & Partial<Pick<Ho
 export const UNKNOWN: PathFinding = { content: 'unknown', shared: false };
 
 export interface HostPathCalls {
-  /** Returns a finding for each of the absolute paths, in their order. A file system that hangs gives `unknown`. */
+  /** Returns the state of each absolute path, in the same order. A hanging file system gives `unknown`. */
   'host-paths': { request: { paths: string[] }; result: { found: PathFinding[] } };
-  /** Searches folders for sockets and named pipes. One that cannot be searched in time is in neither list. */
+  /** Searches folders for sockets and named pipes. A folder that cannot be searched in time is in neither list. */
   'host-sockets': { request: { folders: string[] }; result: { withSockets: string[]; without: string[] } };
 }

@@ -1,4 +1,7 @@
-/** Rules for the folders of hosts that a deploy converts to volumes. docs/internals/releases.md has the design. Pure. */
+/**
+ * Rules for a conversion: a deploy that copies folders of a host into volumes, and mounts the volumes instead.
+ * docs/internals/releases.md has the design.
+ */
 import { swarmError } from '../../lib/errors.js';
 import { formatBytes } from '../../lib/format.js';
 import { limits } from '../../lib/limits.js';
@@ -8,7 +11,7 @@ import type { Mount, ServiceSpec, StackRevision } from '../../proto/types.js';
 import { isWithin } from './binds.js';
 import { cleanPath } from './entries.js';
 
-/** Whether the service mounts the original, or a part of it. */
+/** Whether the service mounts the original host folder, or a part of it. */
 export const mountsOriginal = (
   { task_template }: Pick<ServiceSpec, 'task_template'>,
   { path }: ConvertedFolder,
@@ -18,11 +21,11 @@ export const mountsOriginal = (
 export const volumeMountsOf = ({ task_template }: ServiceSpec, { volume }: ConvertedFolder): Mount[] =>
   task_template.container_spec.mounts.filter(({ type, source }) => type === 'volume' && source === volume);
 
-/** The first step of a revision commits its conversion. Until then, the originals have the data. */
+/** The first step of a revision commits its conversion. Until then, the original folders hold the data. */
 export const convertedBy = ({ conversion, steps_done }: StackRevision): ConvertedFolder[] =>
   conversion && steps_done > 0 ? conversion.folders : [];
 
-/** Throws FOLDER_NO_SPACE. The services still run during the copy, and most often write to the same disk. */
+/** Throws FOLDER_NO_SPACE. The services still run during the copy, and usually write to the same disk. */
 export function checkRoomForCopy(paths: readonly string[], bytes: number, free: number): void {
   const needed = bytes + limits.conversion_free_bytes_min;
   if (needed > free)

@@ -1,13 +1,18 @@
 import { shellQuote } from '../../lib/shell-quote.js';
 
 interface Target {
-  /** The name of the new node, if it is known. */
+  /** The name of the destination node, if known. */
   to?: string | undefined;
-  /** The service's data is on a node that its constraints allow. */
+  /**
+   * Whether a constraint must be added, because the service's constraints still allow the node that has its data now.
+   */
   needsConstraint?: boolean;
 }
 
-/** Returns how to take a folder to another node. A service that is not stopped could start on half of the copy. */
+/**
+ * Returns the steps to copy a host folder to another node. The service is stopped first, since it could otherwise start
+ * on a partial copy.
+ */
 export function copySteps(serviceName: string, path: string, { to = 'NODE', needsConstraint = false }: Target): string {
   const service = shellQuote(serviceName);
   const constraint = needsConstraint ? `add the constraint node.hostname==${to}, ` : '';

@@ -1,12 +1,12 @@
 /**
- * How an image gets into the cluster layer by layer, in three requests to the Docker API of a manager:
+ * The protocol that uploads an image to the cluster layer by layer, in three requests to the Docker API of a manager:
  *
- * 1. `POST /swarm/layers/missing` with a `LayersQuestion`. The answer is `{"missing": [ID…]}`.
- * 2. `PUT /swarm/layers/ID?image=NAME` for each of those. The body is the layer's tar file in gzip.
- * 3. `POST /swarm/layers/load` with a `LayersLoad`. The answer has a `NodeLoaded` in each line, and empty lines.
+ * 1. `POST /swarm/layers/missing` with a `MissingLayersRequest`. The response is `{"missing": [ID…]}`.
+ * 2. `PUT /swarm/layers/ID?image=NAME` for each missing layer. The body is the layer's gzipped tar file.
+ * 3. `POST /swarm/layers/load` with a `LoadLayersRequest`. Each line of the response is a `NodeLoadResult`, or empty.
  *
- * During step 2, `POST /swarm/layers/preload` with a `LayersPreload` gives nodes the finished layers. It is optional,
- * and is answered like step 3. Managers before 0.15.0 refuse it.
+ * During step 2, `POST /swarm/layers/preload` with a `PreloadLayersRequest` sends the finished layers to nodes. It is
+ * optional, and has the same response as step 3. Managers before 0.15.0 refuse it.
  *
  * The id of a layer is the digest of its tar file, as in `rootfs.diff_ids` of the image's configuration.
  */
@@ -16,21 +16,21 @@ export const LAYERS_PATH = '/swarm/layers';
 export const isLayerId = (text: string): boolean => /^sha256:[0-9a-f]{64}$/.test(text);
 
 export interface LayersQuestion {
-  /** A name that the image will have. Only its stack counts, so the tag may be any. */
+  /** A name that the image will have. Only the stack in the name matters, so any tag will do. */
   image: string;
-  /** The ids of all its layers, the lowest first. */
+  /** The ids of all the image's layers, lowest first. */
   layers: readonly string[];
 }
 
 export interface ImageName {
-  /** With a tag. */
+  /** Includes a tag. */
   name: string;
-  /** Only for a built image with several platforms: see `multiTag` in built.ts. */
+  /** Only for a built multi-platform image: the image names of the single platforms, separated by commas. */
   variants?: string | undefined;
 }
 
 export interface LayersLoad {
-  /** All are built images of one stack, or none is a built image. */
+  /** Either all names are built images of one stack, or none is a built image. */
   names: readonly ImageName[];
   /** The configuration for one platform, exactly as `docker save` writes it. */
   config: string;
@@ -45,6 +45,6 @@ export interface LayersPreload extends Pick<LayersQuestion, 'image'>, Pick<Layer
 
 export interface NodeLoaded {
   node: string;
-  /** Why the node has not got the image. */
+  /** Why the node did not get the image. */
   error?: string;
 }

@@ -1,4 +1,4 @@
-/** The C library of an image of PostgreSQL, which decides how the database sorts text. Pure. */
+/** The C library of a PostgreSQL image, which determines how the database sorts text. */
 
 export type Libc = 'musl' | 'glibc';
 
@@ -9,7 +9,7 @@ const NAMES: Record<Libc, string> = { musl: 'musl (Alpine)', glibc: 'glibc (Debi
 
 export const isLibc = (text: unknown): text is Libc => text === 'musl' || text === 'glibc';
 
-/** Returns a warning, or "" if the libraries are the same, or one is unknown. */
+/** Returns a warning, or "" if the libraries are the same, or either is unknown. */
 export const libcWarning = (from: string | undefined, to: string | undefined): string =>
   isLibc(from) && isLibc(to) && from !== to
     ? `PostgreSQL wrote the data with ${NAMES[from]}, and this image has ${NAMES[to]}, which sorts text differently. ` +

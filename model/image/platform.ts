@@ -1,11 +1,10 @@
 import type { Node, Platform } from '../../proto/types.js';
 
-/** Names of architectures: from the kernel's (uname -m) to those in images (GOARCH). */
+/** Maps the kernel's names of architectures (uname -m) to the names in images (GOARCH). */
 const ARCHITECTURES: Readonly<Record<string, string>> = { x86_64: 'amd64', aarch64: 'arm64' };
 
 /**
- * Whether the node can run an image that exists for these platforms. An empty list suits any node, and so does an empty
- * field.
+ * Whether the node can run an image that exists for these platforms. An empty list or an empty field matches any node.
  */
 export function suitsPlatforms(platforms: readonly Platform[], { description }: Node): boolean {
   if (platforms.length === 0) return true;
@@ -19,6 +18,6 @@ function isSame(image: Platform, node: Platform): boolean {
 
 const goArch = (name: string): string => ARCHITECTURES[name] ?? name;
 
-/** "linux/amd64" */
+/** Returns for example "linux/amd64". */
 export const formatPlatform = ({ os, architecture }: Platform): string =>
   `${os || 'any'}/${goArch(architecture) || 'any'}`;

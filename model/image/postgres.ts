@@ -1,8 +1,11 @@
-/** What the name of an image tells about the PostgreSQL in it. A plan must know that before any node has the image. */
+/** Infers facts about PostgreSQL from the name of an image. A deploy plan needs them before any node has the image. */
 import type { Libc } from './libc.js';
 import { withoutDigest, withTag } from './reference.js';
 
-/** By the last part of the repository's name: where the tag has the major version. All are laid out like the official image. */
+/**
+ * The pattern for the major version in a tag, by the last component of the repository. All these images have the layout
+ * of the official image.
+ */
 const MAJOR_IN_TAG = new Map([
   ['postgres', /^(\d\d?)(?:$|[.-]|beta|rc)/],
   ['postgis', /^(\d\d?)(?:$|[.-]|beta|rc)/],
@@ -17,7 +20,10 @@ function partsOf(image: string): { name: string; tag: string } {
   return { name, tag };
 }
 
-/** `floating`: a tag such as "latest", which follows new major versions. Undefined: unknown, or no PostgreSQL. */
+/**
+ * Returns `floating` for a tag such as "latest", which follows new major versions. Returns undefined if the version is
+ * unknown, or the image is not PostgreSQL.
+ */
 export function postgresMajorOf(image: string): number | 'floating' | undefined {
   const { name, tag } = partsOf(image);
   const pattern = MAJOR_IN_TAG.get(name);
@@ -27,12 +33,15 @@ export function postgresMajorOf(image: string): number | 'floating' | undefined 
   return /^([a-z]+|alpine[\d.]+)$/.test(tag) ? 'floating' : undefined;
 }
 
-/** Undefined: it is no PostgreSQL, or has only a digest. TimescaleDB is built on Alpine, though its tags do not say so. */
+/**
+ * Returns undefined if the image is not PostgreSQL, or has a digest but no tag. TimescaleDB is built on Alpine,
+ * although its tags do not say so.
+ */
 export function postgresLibcOf(image: string): Libc | undefined {
   const { name, tag } = partsOf(image);
   if (!MAJOR_IN_TAG.has(name) || image.includes(`${name}@`)) return undefined;
   return name === 'timescaledb' || tag.includes('alpine') ? 'musl' : 'glibc';
 }
 
-/** Returns the VOLUME of the official image. */
+/** Returns the VOLUME that the official image declares. */
 export const postgresVolumeOf = (major: number): string => (major < 18 ? `${POSTGRES_HOME}/data` : POSTGRES_HOME);

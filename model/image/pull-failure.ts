@@ -1,4 +1,4 @@
-/** The failures of a pull that have a known remedy. */
+/** The failures of an image pull that have a known remedy. */
 import { isDiskFull } from '../../lib/disk.js';
 import type { SwarmError } from '../../lib/errors.js';
 import { wantsLogin } from '../../lib/registry-refusal.js';
@@ -9,7 +9,10 @@ import { hasSecret } from './registry-login.js';
 
 export type PullFailure = 'login_refused' | 'no_room_for_image';
 
-/** `login`: without one, a refusal more often means that the name of the image is misspelled. */
+/**
+ * `login`: the registry credentials that were used. Without credentials, a refusal more often means a misspelled image
+ * name.
+ */
 export function pullFailureIn(error: SwarmError, login: string): PullFailure | undefined {
   if (error.code !== 'IMAGE_NOT_FOUND') return undefined;
   if (isDiskFull(error)) return 'no_room_for_image';

@@ -25,8 +25,8 @@ export const withoutDigest = (image: string): string => image.replace(/@.*$/, ''
 export const digestOf = (image: string): string => /@(.*)$/.exec(image)?.[1] ?? '';
 
 /**
- * Whether `name` refers to `image`. A name without a digest matches the image with any digest. A
- * name with one only matches itself.
+ * Whether `name` refers to `image`. A name without a digest matches the image with any digest. A name with a digest
+ * matches only itself.
  */
 export function isImageOf(image: string, name: string): boolean {
   const plain = (reference: string): string => withDigest(withoutDigest(reference), '');

@@ -1,4 +1,7 @@
-/** Decides which registry may receive a service's login. A registry that gets another one's password could use it. */
+/**
+ * Decides which registry may receive a service's login (its registry credentials). A registry that got another
+ * registry's password could abuse it.
+ */
 import { registryOf } from './reference.js';
 import type { ContainerSpec } from '../../proto/types.js';
 
@@ -17,7 +20,7 @@ export const isSameRegistry = (image: string, other: string): boolean => hostOfI
 /**
  * Returns the container's login if it is for the registry of `image`, and otherwise "". A login is for the registry
  * that it names. That may differ from the registry of the container's image, since older managers keep a login through
- * every update. A login that names none is for the registry of the container's image.
+ * every update. A login that names no registry is for the registry of the container's image.
  */
 export function loginFor(image: string, container: Pick<ContainerSpec, 'image' | 'pull_options'>): string {
   const login = container.pull_options?.registry_auth ?? '';
@@ -28,16 +31,19 @@ export function loginFor(image: string, container: Pick<ContainerSpec, 'image' |
 
 const SECRETS = ['password', 'auth', 'identitytoken', 'registrytoken'] as const;
 
-/** Docker's clients also send a login for a registry to which nobody has logged in. */
+/**
+ * Whether the login contains a credential. Docker's clients also send a login for a registry to which nobody has logged
+ * in.
+ */
 export const hasSecret = (login: string): boolean => SECRETS.some((field) => loginField(login, field) !== '');
 
-/** Returns "" if the login has no such field. Engines read the names of its fields in any letter case. */
+/** Returns "" if the login has no such field. Engines match field names case-insensitively. */
 export function loginField(login: string, field: 'serveraddress' | 'username' | (typeof SECRETS)[number]): string {
   let fields: unknown;
   try {
     fields = JSON.parse(Buffer.from(login, 'base64url').toString());
   } catch {
-    return ''; // engines ignore a login that they cannot read
+    return ''; // engines ignore a login that they cannot parse
   }
   const value: unknown = Object.entries(fields ?? {}).find(([name]) => name.toLowerCase() === field)?.[1];
   return typeof value === 'string' ? value : '';
@@ -45,7 +51,7 @@ export function loginField(login: string, field: 'serveraddress' | 'username' | 
 
 const hostOfImage = (image: string): string => hostOf(registryOf(image));
 
-/** Returns the same text for all spellings of a registry's address, which may be a URL. */
+/** Returns the same host for all spellings of a registry's address, which may be a URL. */
 function hostOf(address: string): string {
   const host = address
     .toLowerCase()

@@ -1,7 +1,7 @@
-/** The images that nodes run for the swarm itself: those of HAProxy and restic. */
+/** The images that nodes run for the swarm itself: HAProxy and restic. */
 import type { SystemImage } from '../../proto/gen/swarm/v1/SystemImage.js';
 import type { Cluster } from '../../proto/types.js';
 
-/** `image`: as the settings name it. */
+/** `image`: the name as it appears in the cluster's settings. */
 export const findSystemImage = (cluster: Cluster | undefined, image: string): SystemImage | undefined =>
   cluster?.system_images.find((each) => each.image === image);

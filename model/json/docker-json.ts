@@ -1,14 +1,15 @@
 import { toApiJson } from '../../proto/api-json.js';
 
 /**
- * Fields that the Docker API leaves out when they are empty. Clients compare what they read with what they have sent.
+ * Fields that the Docker API omits when they are empty. This matters, because clients compare what they read with what
+ * they sent.
  */
 const OMITTED: ReadonlySet<string> = new Set([
   ...['MaxReplicas', 'Pids', 'NanoCPUs', 'MemoryBytes', 'StartInterval', 'Options', 'PublishedPort'],
   ...['Interval', 'Timeout', 'Retries', 'StartPeriod'],
   ...['TTY', 'OpenStdin', 'ReadOnly', 'IPv6Enabled', 'Internal', 'Attachable', 'Ingress'],
 ]);
-/** Fields whose keys users choose. */
+/** Maps whose keys users choose. Nothing is omitted inside them. */
 const MAPS: ReadonlySet<string> = new Set(['Labels', 'Sysctls', 'Options', 'Annotations', 'StorageOpt', 'DriverOpts']);
 
 /** Returns a message in the form that Docker's clients expect. */

@@ -32,7 +32,7 @@ const NEW_NETWORK: Shape = {
   },
 };
 
-/** Reads the body of `POST /networks/create`. Throws REQUEST_UNFIT. */
+/** Parses the body of `POST /networks/create`. Throws REQUEST_UNFIT. */
 export const readNewNetwork = (json: unknown): DockerNetwork => readShaped(NEW_NETWORK, json);
 
 export function readNetworkSpec({

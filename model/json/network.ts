@@ -1,6 +1,6 @@
 /**
- * The answer to `network inspect`. Networks of the cluster and of an engine look the same in the Engine API. Additional
- * fields show how many addresses are in use, and what holds those that belong to no container.
+ * Builds the response to `network inspect`. Cluster networks and an engine's networks look the same in the Engine API.
+ * Additional fields show how many addresses are in use, and what holds the addresses that belong to no container.
  */
 import type { GetNetworkResponse } from '../../proto/gen/swarm/v1/GetNetworkResponse.js';
 import type { NetworkMember } from '../../proto/gen/swarm/v1/NetworkMember.js';
@@ -17,7 +17,7 @@ interface Known {
   nodes: readonly Node[];
   /** Tasks of the services that use the network. */
   tasks: readonly Task[];
-  /** Whether to add its services, as `--verbose` requests. */
+  /** Whether to include the network's services, as `--verbose` requests. */
   verbose: boolean;
 }
 
@@ -80,7 +80,7 @@ function usageOf({ addresses_used: used, addresses_total: total }: GetNetworkRes
 
 const isContainer = ({ kind }: NetworkMember): boolean => kind === 'task' || kind === 'container';
 
-/** By the container's id. A task that has no container yet is listed by its own id. */
+/** Keyed by container id. A task that has no container yet is listed under the task's id. */
 function containersOf(
   members: readonly NetworkMember[],
   tasks: ReadonlyMap<string, Task>,
@@ -136,7 +136,7 @@ function reservedOf(members: readonly NetworkMember[], nodes: readonly Node[]): 
   });
 }
 
-/** By name, as engines list them: the virtual address of each service, and the tasks behind it. */
+/** Returns the virtual IP and the tasks of each service, keyed by name as engines list them. */
 function servicesOf(
   { services, members }: GetNetworkResponse,
   network: Network,
@@ -147,7 +147,7 @@ function servicesOf(
     const virtual = service.endpoint?.virtual_ips.find(({ network_id: id }) => id === network.id);
     const own = members.filter(({ kind, id }) => kind === 'task' && tasks.get(id)?.service_id === service.id);
     const described = {
-      VIP: withoutLength(virtual?.addr ?? ''), // newer clients reject the whole answer for Docker's old "<nil>"
+      VIP: withoutLength(virtual?.addr ?? ''), // newer clients fail on Docker's old "<nil>"
       Ports: network.spec.ingress ? portsOf(service) : [],
       LocalLBIndex: 0,
       Tasks: own.map(({ id, name, addresses, node_id }) => ({

@@ -5,8 +5,8 @@ import type { Cluster, Node } from '../../proto/types.js';
 import { X509Certificate as DecodedCertificate } from '../../proto/x509.js';
 
 /**
- * The root that signed a node's certificate, and the root that the node trusts. During a rotation, they
- * show clients which nodes are done.
+ * The root CA that signed a node's certificate, and the root CA that the node trusts. During a CA rotation, these show
+ * clients which nodes are done.
  */
 export interface TlsInfoJson extends IssuerJson {
   TrustRoot: string;
@@ -17,8 +17,8 @@ interface IssuerJson {
 }
 
 /**
- * Returns the state that a rotation leads to. With `hasFollowed` false: the state that a node shows until then. The old
- * root is shown as trusted until the end, as in Docker.
+ * Returns the TLS info of a node that has completed the current rotation, or with `hasRotated` false, of a node that
+ * has not. As in Docker, the old root is shown as trusted until the rotation ends.
  */
 export function tlsInfoJson({ certificate, rotation }: Cluster['root_ca'], hasFollowed = true): TlsInfoJson {
   const issuer = (hasFollowed && rotation?.certificate) || certificate;
@@ -27,7 +27,7 @@ export function tlsInfoJson({ certificate, rotation }: Cluster['root_ca'], hasFo
 
 const described = new Map<string, IssuerJson>();
 
-/** Decodes each root only once, since many nodes show the same one. */
+/** Decodes each root certificate only once, since many nodes have the same root. */
 function issuerJson(rootPem: string): IssuerJson {
   const known = described.get(rootPem);
   if (known) return known;
@@ -37,7 +37,7 @@ function issuerJson(rootPem: string): IssuerJson {
     CertIssuerSubject: Buffer.from(subject).toString('base64'),
     CertIssuerPublicKey: key.toString('base64'),
   };
-  if (described.size > 1) described.clear(); // there are one or two roots, and a rotation makes the old ones useless
+  if (described.size > 1) described.clear(); // at most two roots are in use at a time
   described.set(rootPem, info);
   return info;
 }

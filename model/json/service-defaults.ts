@@ -42,7 +42,7 @@ function complete(spec: ServiceSpec): ServiceSpec & { endpoint_spec: EndpointSpe
     task_template: {
       ...task,
       container_spec: { stop_grace_period: DEFAULT_STOP_GRACE_NANOS, ...task.container_spec },
-      // Templates read fields of these parts. Those of Go fail if a part is missing.
+      // Format templates read fields of these objects, and Go templates fail if the object is missing.
       resources: task.resources ?? makeRequirements(),
       placement: task.placement ?? makePlacement(),
       restart_policy: { delay: DEFAULT_RESTART_DELAY_NANOS, ...(task.restart_policy ?? makeRestartPolicy()) },

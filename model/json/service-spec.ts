@@ -1,4 +1,4 @@
-/** Reads service specifications from clients of the Docker API. */
+/** Parses service specifications from clients of the Docker API. */
 import { fromApiJson, unfit } from '../../proto/api-json-read.js';
 import { makeDnsConfig, makeUpdateConfig } from '../../proto/blank.js';
 import type { ContainerSpecInput } from '../../proto/gen/swarm/v1/ContainerSpec.js';
@@ -16,7 +16,9 @@ interface DockerSpec {
   Mode?: { Replicated?: { Replicas?: number | null } | null } | null;
 }
 
-/** Since this version, some clients look for networks only in `TaskTemplate`. Their updates would drop any others. */
+/**
+ * Since this API version, some clients look for networks only in `TaskTemplate`. Their updates would drop any others.
+ */
 export const NETWORKS_IN_TEMPLATE_SINCE = 44;
 
 /** Throws REQUEST_UNFIT. */
@@ -34,11 +36,11 @@ export function readServiceSpec(json: unknown): ServiceSpecInput {
     });
   // The docker command requests one replica with `{"Replicated":{}}`.
   if (mode?.Replicated && typeof mode.Replicated.Replicas !== 'number') spec.mode = { replicated: { replicas: 1 } };
-  // A service without DNS settings is shown with empty ones, and clients send back what they have read.
+  // A service without DNS settings is shown with empty settings, and clients send back what they have read.
   const container = spec.task_template?.container_spec;
   if (container?.dns_config && sameMessage(makeDnsConfig(container.dns_config), makeDnsConfig()))
     container.dns_config = null;
-  // Clients older than 1.25 put the networks here, and so do some newer ones.
+  // Clients older than API 1.25 put the networks at the top level, and so do some newer clients.
   if (former?.length && !template?.Networks?.length) {
     spec.task_template = withNetworks(spec, former);
     spec.networks_beside = true;
@@ -47,8 +49,8 @@ export function readServiceSpec(json: unknown): ServiceSpecInput {
 }
 
 /**
- * The same for an update. Newer clients may have read the networks in both places, so they can send either one back
- * without changing the service. If they send both, the list that they have edited counts.
+ * Parses the specification of an update. Newer clients may have read the networks in both places, so they can send
+ * either list back without changing the service. If they send both, the list that they have edited counts.
  */
 export function readServiceUpdate(json: unknown, stored: ServiceSpec, api: number): ServiceSpecInput {
   const spec = readServiceSpec(json);
@@ -66,7 +68,7 @@ const withNetworks = ({ task_template }: ServiceSpecInput, Networks: unknown[]):
 });
 
 /**
- * Options that Docker's services lack. Docker's clients drop them from what they read, and do not mean to change them.
+ * Options that Docker's services lack. Docker's clients drop them from what they read, without meaning to change them.
  */
 const OWN_OF_SERVICE = [
   'depends_on',
@@ -103,13 +105,13 @@ const OWN_OF_CONTAINER = [
   'variables',
 ] as const satisfies readonly (keyof ContainerSpecInput)[];
 
-/** Returns the requested specification, with the stored value of each of these options that it lacks. */
+/** Returns the requested specification, with the stored value for each extension option that the request lacks. */
 export function withOwnFields(asked: ServiceSpecInput, stored: ServiceSpec): ServiceSpecInput {
   const container = asked.task_template?.container_spec ?? {};
   return {
     ...kept(asked, stored, OWN_OF_SERVICE),
     ...(keepsUnsetOrder(asked, stored) && { update_config: stored.update_config }),
-    // A policy ends with its mount.
+    // A volume's policy is dropped together with its mount.
     volumes: asked.volumes ?? mountedOnly(stored.volumes, makeServiceSpec(asked).task_template),
     ...(asked.endpoint_spec && {
       endpoint_spec: {

@@ -1,3 +1,4 @@
+/** Converts services to the JSON of the Docker API. */
 import { dockerUpdateState } from '../service/canary.js';
 import { isJob } from '../service/mode.js';
 import type { Service, ServiceSpec } from '../../proto/types.js';
@@ -22,7 +23,7 @@ export function serviceJson(service: Service, { api, insertDefaults = false }: H
   const { spec, previous_spec: _, spec_version: _v, reapplied, endpoint, update_status: status, ...rest } = shown;
   // Update tools compare the two specifications to see whether there was anything new.
   const previous = reapplied ? service.spec : service.previous_spec;
-  // Clients parse each address. An empty one, which Docker shows for the host's network, stops Prometheus.
+  // Clients parse each address. An empty address, which Docker shows for the host network, breaks Prometheus.
   const virtual_ips = endpoint?.virtual_ips.filter(({ addr }) => addr !== '') ?? [];
   const isToRun = isJob(spec) && !service.job_status;
   return {
@@ -48,7 +49,7 @@ function specJson({ task_template: template, mode, networks_beside, ...spec }: S
   };
 }
 
-/** Fills in the numbers that a job leaves open, since the docker command counts by them. */
+/** Fills in the numbers that a job leaves unset, since the docker command needs them to count progress. */
 function settled(mode: ServiceSpec['mode']): ServiceSpec['mode'] {
   const { replicated_job: job } = mode;
   if (!job) return mode;
@@ -57,12 +58,12 @@ function settled(mode: ServiceSpec['mode']): ServiceSpec['mode'] {
 }
 
 /**
- * Panels and scripts often list all services, and few of these have changed. Stored objects never
- * change, so their JSON is cached.
+ * Dashboards and scripts often list all services, of which few have changed. Stored objects are immutable, so their
+ * JSON is cached.
  */
 const listed = new WeakMap<Service, { api: number; json: Json }>();
 
-/** Returns a service as lists show it. `withStatus`: adds how many of its tasks run. */
+/** Returns a service as lists show it. `withStatus`: whether to add the counts of its tasks. */
 export function listedServiceJson(of: ListedService, api: number, withStatus: boolean): Json {
   const { service, running_tasks: RunningTasks, desired_tasks: DesiredTasks, completed_tasks: CompletedTasks } = of;
   const known = listed.get(service);

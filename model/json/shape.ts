@@ -1,4 +1,4 @@
-/** Checks the types in those parts of a request that have no message in the .proto files. */
+/** Validates the JSON types in the parts of a request that have no message in the .proto files. */
 import { isObject, unfit } from '../../proto/api-json-read.js';
 
 /** The fields that we read, and their types. */
@@ -12,8 +12,8 @@ export type Shape =
 export const ANY_OBJECT: Shape = { fields: {} };
 
 /**
- * Returns the value without null wherever the shape names a type. As in the engine, a field that is null is unset, and
- * null in another place is the empty value. Other fields stay as they are. Throws REQUEST_UNFIT.
+ * Validates `json`, and removes null wherever the shape gives a type. As in the engine, a field that is null is unset,
+ * and null anywhere else is the empty value. Fields that the shape lacks stay as they are. Throws REQUEST_UNFIT.
  */
 export function readShaped<T>(shape: Shape, json: unknown, path = ''): T {
   return read(shape, json, path) as T;

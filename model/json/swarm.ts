@@ -1,4 +1,4 @@
-/** The cluster itself. Its form in the Docker API differs from that of our messages. */
+/** Converts the cluster object to and from the JSON of the Docker API, whose form differs from our messages. */
 import { limits } from '../../lib/limits.js';
 import type { ClusterSpecInput } from '../../proto/gen/swarm/v1/ClusterSpec.js';
 import type { Cluster, ClusterSpec } from '../../proto/types.js';
@@ -27,7 +27,7 @@ export function clusterInfoJson(cluster: Cluster): object {
   };
 }
 
-/** Returns the answer to `GET /swarm`. */
+/** Returns the response to `GET /swarm`. */
 export function swarmJson(cluster: Cluster): object {
   const { worker_join_token: Worker, manager_join_token: Manager } = cluster.root_ca;
   return { ...clusterInfoJson(cluster), JoinTokens: { Worker, Manager } };
@@ -56,7 +56,10 @@ function swarmSpecJson(spec: ClusterSpec): object {
   };
 }
 
-/** Shows Docker's own values if nothing was set. Our managers do without these settings what Docker's do with them. */
+/**
+ * Shows Docker's defaults if nothing was set. Without these settings, our managers behave as Docker's do with these
+ * values.
+ */
 function raftJson(raft: ClusterSpec['raft']): object {
   return {
     SnapshotInterval: raft?.snapshot_interval || limits.raft_snapshot_entries,
@@ -90,15 +93,15 @@ const SWARM_SPEC: Shape = {
 };
 const SIGNING_CA: Shape = { fields: { CAConfig: { fields: { SigningCACert: 'string', SigningCAKey: 'string' } } } };
 
-/** Reads the root (PEM) that a client sends with the cluster's settings. Throws REQUEST_UNFIT. */
+/** Parses the root CA (PEM) that a client sends with the cluster's settings. Throws REQUEST_UNFIT. */
 export function readSigningCa(json: unknown): { certificate: string; key: string } {
   const { CAConfig } = readShaped<{ CAConfig?: { SigningCACert?: string; SigningCAKey?: string } }>(SIGNING_CA, json);
   return { certificate: CAConfig?.SigningCACert ?? '', key: CAConfig?.SigningCAKey ?? '' };
 }
 
 /**
- * Reads the cluster's settings from a client's request. `root`: the root certificate (PEM)
- * for external CAs that name none.
+ * Parses the cluster's settings from a client's request. `root`: the root certificate (PEM) for external CAs that
+ * specify none.
  */
 export function readSwarmSpec(json: unknown, root: Buffer = Buffer.alloc(0)): ClusterSpecInput {
   const { Labels, Orchestration, Raft, Dispatcher, CAConfig, EncryptionConfig } = readShaped<SwarmSpec>(
@@ -110,7 +113,7 @@ export function readSwarmSpec(json: unknown, root: Buffer = Buffer.alloc(0)): Cl
     TaskHistoryRetentionLimit: Orchestration?.TaskHistoryRetentionLimit,
     HeartbeatPeriod: Dispatcher?.HeartbeatPeriod,
     NodeCertExpiry: CAConfig?.NodeCertExpiry,
-    // Docker's clients leave an empty list out.
+    // Docker's clients omit an empty list.
     ExternalCas:
       CAConfig &&
       (CAConfig.ExternalCAs ?? []).map(({ URL: url, Options, CACert: pem }) => ({

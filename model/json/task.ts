@@ -1,13 +1,14 @@
+/** Converts tasks to the JSON of the Docker API. */
 import { dockerJson } from './docker-json.js';
 import type { Network, Task, TaskSpec } from '../../proto/types.js';
 import { apparentState } from '../task/readiness.js';
 
-/** Clients look for a container in a rejected task, even though it never had one. */
+/** Clients look for a container in a rejected task, even though the task never had one. */
 const NO_CONTAINER = { ContainerID: '', PID: 0, ExitCode: 0 };
 
 /**
- * Returns a function that gives tasks the form of the Docker API. It converts each network and each template only once:
- * they are most of a task's size, and many tasks share them.
+ * Returns a function that converts tasks to Docker's form. It converts each network and each template only once: they
+ * make up most of a task's size, and many tasks share them.
  */
 export function taskConverter(networks: readonly Network[]): (task: Task) => object {
   const byId = new Map(networks.map((network) => [network.id, network]));
@@ -20,7 +21,7 @@ export function taskConverter(networks: readonly Network[]): (task: Task) => obj
   return (task) => taskJson(task, templateOf(task.spec), task.networks.map(attachmentOf));
 }
 
-/** Keeps a result only as long as its key: tasks that arrive from another node share nothing. */
+/** Keeps a result only as long as its key is alive, because tasks that arrive from another node share no objects. */
 function memoized<Key extends object>(make: (key: Key) => object): (key: Key) => object {
   const known = new WeakMap<Key, object>();
   return (key) => {

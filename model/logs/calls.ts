@@ -1,4 +1,7 @@
-/** The calls about the lines that a node keeps. model/volume/calls/calls.ts describes their transport. */
+/**
+ * The calls with which managers search and purge the task logs that a node keeps. model/volume/calls/calls.ts describes
+ * their transport.
+ */
 import { limits } from '../../lib/limits.js';
 import type { LogPurge } from '../../proto/gen/swarm/v1/LogPurge.js';
 import type { SearchLogsRequest } from '../../proto/gen/swarm/v1/SearchLogsRequest.js';
@@ -6,16 +9,22 @@ import type { SearchLogsResponse, SearchLogsResponseInput } from '../../proto/ge
 import { codec } from '../../proto/messages.js';
 
 export interface LogCalls {
-  /** The download has the responses: see `searchAnswers`. Throws LOG_PATTERN_INVALID, LOG_PATTERN_SLOW. */
+  /**
+   * The results are streamed as the call's download: see `createSearchDecoder`. Throws LOG_PATTERN_INVALID or
+   * LOG_PATTERN_SLOW.
+   */
   'logs-search': { request: SearchLogsRequest; result: object };
-  /** Ends when the lines are gone from the node's disk. The node's session brings it the same records. */
+  /**
+   * Returns when the lines are gone from the node's disk. The node also gets the same purge records through its
+   * session.
+   */
   'logs-purge': { request: { purges: LogPurge[] }; result: object };
 }
 
 const responses = codec<SearchLogsResponseInput, SearchLogsResponse>('SearchLogsResponse');
 const LENGTH_BYTES = 4;
 
-/** Returns a response as a part of the download of 'logs-search'. */
+/** Encodes a response as a length-prefixed frame of the 'logs-search' download. */
 export function encodeAnswer(response: SearchLogsResponseInput): Buffer {
   const body = responses.encode(response);
   const length = Buffer.alloc(LENGTH_BYTES);
@@ -23,7 +32,7 @@ export function encodeAnswer(response: SearchLogsResponseInput): Buffer {
   return Buffer.concat([length, body]);
 }
 
-/** Returns the `download` for a call of 'logs-search'. The node waits while `take` does. */
+/** Returns the `download` handler for a 'logs-search' call. A slow `onResponse` applies backpressure to the node. */
 export function searchAnswers(take: (response: SearchLogsResponse) => Promise<void>): (piece: Buffer) => Promise<void> {
   let rest: Buffer = Buffer.alloc(0);
   return async (piece) => {

@@ -1,11 +1,11 @@
-/** Which lines a search wants, apart from its pattern. */
+/** The filters of a log search other than its pattern: time range, stack, service and task. */
 import type { LogFilter } from '../../proto/gen/swarm/v1/LogFilter.js';
 import type { LogOrigin } from '../../proto/gen/swarm/v1/LogOrigin.js';
 import type { LogPurge } from '../../proto/gen/swarm/v1/LogPurge.js';
 import type { LogScope } from '../../proto/gen/swarm/v1/LogScope.js';
 import { FIRST_STAMP, LAST_STAMP, stampOf, type Stamp } from '../../lib/log-stamp.js';
 
-/** From `since` up to `until`, which no longer counts. */
+/** `since` is inclusive, and `until` is exclusive. */
 export interface Period {
   since: Stamp;
   until: Stamp;
@@ -28,7 +28,7 @@ export const hasOrigin = (scope: LogScope, origin: LogOrigin): boolean =>
   (scope.task_ids.length === 0 || scope.task_ids.some((id) => origin.task_id.startsWith(id))) &&
   (scope.slot === 0 || scope.slot === origin.slot);
 
-/** Returns the moment before which the lines of a service are purged. */
+/** Returns the time before which a service's log lines are purged. */
 export const purgedUntil = (purges: readonly LogPurge[], serviceName: string): Stamp =>
   purges
     .flatMap(({ service_name, until }) => (service_name === serviceName ? (stampOf(until) ?? []) : []))

@@ -1,4 +1,4 @@
-/** The patterns of searches in logs: regular expressions of RE2, which take linear time. */
+/** The patterns of log searches: RE2 regular expressions, which match in linear time. */
 import { ESCAPE_BYTE, stripColours } from '../../lib/ansi.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -7,10 +7,10 @@ import type { LogFilter } from '../../proto/gen/swarm/v1/LogFilter.js';
 
 export type PatternText = Pick<LogFilter, 'pattern' | 'ignore_case'>;
 
-/** Whether a line matches, without its colour codes. A long line and a large pattern can take seconds together. */
+/** Whether a line matches, ignoring its color codes. A long line with a large pattern can still take seconds. */
 export type Pattern = (line: Buffer) => boolean;
 
-/** Throws LOG_PATTERN_INVALID. Only a pattern that needs the library loads it. */
+/** Throws LOG_PATTERN_INVALID. The RE2 library is loaded only for patterns that are not literals. */
 export async function compilePattern({ pattern, ignore_case }: PatternText): Promise<Pattern> {
   const invalid = (why: string): Error => swarmError('LOG_PATTERN_INVALID', { why });
   if (pattern.length > limits.log_pattern_length_max)

@@ -7,7 +7,7 @@ import type { LogRetention } from '../../proto/gen/swarm/v1/LogRetention.js';
 export const DEFAULT_LOG_AGE: Millis = 14 * DAY;
 export const DEFAULT_LOG_BYTES = 2 ** 30;
 
-/** How long and how much each node keeps. Both are 0 if the cluster keeps no lines. */
+/** Returns for how long, and up to what size, each node keeps task logs. Both are 0 if the cluster keeps no logs. */
 export function retentionOf(setting: LogRetention | null | undefined): { age: Millis; bytes: number } {
   if (setting?.off) return { age: 0, bytes: 0 };
   return {

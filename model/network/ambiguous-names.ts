@@ -1,4 +1,7 @@
-/** Finds names that lead a service to one of several other stacks, by chance or by the order of its networks. Pure. */
+/**
+ * Finds DNS names that are ambiguous for a service: several other stacks use the name, so which one the service reaches
+ * depends on chance, or on the order of its networks. Pure.
+ */
 import { groupBy } from '../../lib/group-by.js';
 import { someOf } from '../../lib/some-of.js';
 import type { ServiceSpec } from '../../proto/types.js';
@@ -11,11 +14,11 @@ import { searchOwnStackFirst } from './short-names.js';
 
 interface AmbiguousName {
   name: string;
-  /** Where the callers find it. Like the other lists, these are sorted names. */
+  /** The networks in which the callers resolve the name. This and the following lists are sorted names. */
   networks: string[];
-  /** The services that have the name there. */
+  /** The services that have the name in these networks. */
   services: string[];
-  /** The services whose own stack does not decide. */
+  /** The services for which the name is ambiguous, since their own stack does not have it. */
   callers: string[];
 }
 
@@ -28,8 +31,8 @@ interface NameClaim {
 }
 
 /**
- * Returns the warnings about the names of all services. `nameNetwork`: returns the name of the network that a
- * specification refers to. With `only`: just those in which one of these services has a part.
+ * Returns warnings about ambiguous names and hostname conflicts. `getNetworkName` resolves a specification's reference
+ * to a network. With `onlyServices`, returns just the warnings that involve one of these services.
  */
 export function describeNameConflicts(
   specs: readonly ServiceSpec[],
@@ -45,7 +48,7 @@ export function describeNameConflicts(
 }
 
 function findAmbiguousNames(specs: readonly ServiceSpec[], nameNetwork: (target: string) => string): AmbiguousName[] {
-  // The swarm's own helpers call only full names.
+  // WAL receivers and standbys, which the swarm creates itself, only use full names.
   const members = specs
     .filter(({ labels }) => !isReceiver(labels) && !isStandby(labels))
     .map(({ name: service, labels, task_template }) => ({
@@ -67,7 +70,9 @@ function findAmbiguousNames(specs: readonly ServiceSpec[], nameNetwork: (target:
     );
   const byStack = groupBy(contested, ({ stack, network, name }) => `${stack} ${network} ${name}`);
 
-  /** Undefined: the name is not ambiguous in these networks. By the name and the networks that have it. */
+  /**
+   * Keyed by the name and the networks that have it. A value of undefined means that the name is not ambiguous there.
+   */
   const found = new Map<string, AmbiguousName | undefined>();
   for (const { service, stack, attached } of members) {
     const joined = attached.map(({ network }) => network).sort();

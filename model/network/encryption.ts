@@ -1,7 +1,8 @@
 /**
- * Encryption between nodes: of all networks, by the swarm's setting, or of single ones (`--opt encrypted`). Each node has
- * one WireGuard device, and VXLAN packets travel between these devices. A node's address in this tunnel follows from its
- * key. It is link-local, so a packet to it never leaves through another device, whatever happens to this one. Pure.
+ * Encryption between nodes: of all networks, by the swarm's setting, or of single networks (`--opt encrypted`). Each
+ * node has one WireGuard device (the tunnel), through which VXLAN packets travel. A node's address in the tunnel is
+ * derived from its key. The address is link-local, so a packet to it never leaves through another device, even if the
+ * WireGuard device is missing. Pure.
  */
 import { createHash } from 'node:crypto';
 import { canonicalAddress } from '../../lib/ip.js';
@@ -30,7 +31,7 @@ export const hasBothTransports = (network: NodeNetwork): boolean =>
   !isEncrypted(network) && modeOf(network.encryption) !== 'off';
 export const usesTunnel = (network: NodeNetwork): boolean => isEncrypted(network) || hasBothTransports(network);
 
-/** Returns what peers can expect of the node. They wait for one that is `idle`. */
+/** Returns whether the node can use the tunnel, as its peers should see it. Peers wait for a node that is `idle`. */
 export function encryptionStateOf({ description, status }: Node): EncryptionState {
   if (!description) return 'idle';
   const state = description.encryption?.state ?? 'unable';
@@ -43,7 +44,7 @@ export function isBehindNat({ description, status: { addr } }: Node): boolean {
   return addr !== description.data_path_addr && !description.encryption?.addresses.includes(addr);
 }
 
-/** Whether new tasks in encrypted networks can start on such a node. */
+/** Whether new tasks in encrypted networks can start on a node with this description. */
 export const canEncrypt = (
   description: Pick<NodeDescription, 'wireguard_key' | 'encryption_problem'> | null | undefined,
 ): boolean => !!description?.wireguard_key && !description.encryption_problem;
@@ -63,7 +64,10 @@ export function tunnelAddressOf(key: string): string {
 export const tunnelEndOf = ({ wireguard_key: key }: Pick<NetworkPeer, 'wireguard_key'>): string | undefined =>
   key === '' ? undefined : tunnelAddressOf(key);
 
-/** Returns the address of the peer's end of a network, apart from the swarm's setting. Undefined: it has none. */
+/**
+ * Returns the address to which VXLAN packets of this network are sent for the peer, ignoring the swarm-wide setting.
+ * Returns undefined if the network is encrypted, and the peer has no key.
+ */
 export const endOf = (
   network: { options: Readonly<Record<string, string>> },
   peer: Pick<NetworkPeer, 'addr' | 'wireguard_key'>,

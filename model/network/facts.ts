@@ -13,7 +13,10 @@ import type { PublishedPort } from '../../proto/gen/swarm/v1/PublishedPort.js';
 import { endOf, isEncrypted } from './encryption.js';
 import { NETWORK_OPTIONS } from './options.js';
 
-/** All records that a node has, by their keys. */
+/**
+ * All network records that the managers have sent to a node, by their keys. An endpoint is a container's attachment to
+ * a network.
+ */
 export interface NetworkRecords {
   readonly networks: ReadonlyMap<string, NodeNetwork>;
   readonly endpoints: ReadonlyMap<string, NetworkEndpoint>;
@@ -22,10 +25,10 @@ export interface NetworkRecords {
   readonly peers: ReadonlyMap<string, NetworkPeer>;
 }
 
-/** The destinations of new connections to one virtual address, or to one published port. */
+/** The backends for new connections to one virtual IP, or to one published port. */
 export interface Balanced {
   key: string;
-  /** Sorted, without duplicates. With a published port: "10.0.0.5:80". */
+  /** Sorted, without duplicates. For a published port, each includes the target port: "10.0.0.5:80". */
   backends: string[];
 }
 
@@ -82,7 +85,7 @@ export const facts = {
     createFact('virtual_ip', [network, addr, ...backends]),
   port: (key: string, backends: readonly string[]) => createFact('port', [key, ...backends]),
   name: (network: string, name: string, answers: readonly string[]) => createFact('name', [network, name, ...answers]),
-  /** A record with impossible values. */
+  /** A record that the node ignores, because it has invalid values. */
   unused: (record: string, why: string) => createFact('unused', [record, why]),
 };
 
@@ -97,7 +100,7 @@ export function normalizeNetworkFacts(all: readonly NetworkFact[]): NetworkFact[
 
 export const mtuOption = (mtu: number): string => `--opt ${NETWORK_OPTIONS.mtu}=${mtu}`;
 
-/** Returns the sorted facts. `self`: the node's own id. */
+/** Returns the expected facts of the node `selfNodeId`, sorted. */
 export function factsOf(records: NetworkRecords, self: string): NetworkFact[] {
   const found: NetworkFact[] = [];
   const nameOf = (networkId: string): string => records.networks.get(networkId)?.name ?? networkId;
@@ -129,10 +132,10 @@ export function factsOf(records: NetworkRecords, self: string): NetworkFact[] {
   return normalizeNetworkFacts(found);
 }
 
-/** Returns the ingress network and its extensions. */
+/** Returns the ingress network and the networks that extend its address range. */
 const meshOf = ({ networks }: NetworkRecords): NodeNetwork[] => [...networks.values()].filter(({ ingress }) => ingress);
 
-/** Returns for each virtual address the IPv4 addresses of its service's serving endpoints in its network. */
+/** Returns the backends of each virtual IP: the IPv4 addresses of the service's serving endpoints in that network. */
 export function virtualIps(records: NetworkRecords): (Balanced & { networkId: string; network: string })[] {
   const serving = servingByService(records);
   return [...records.services.values()].flatMap(({ key, network_id, virtual_ip }) => {
@@ -144,8 +147,8 @@ export function virtualIps(records: NetworkRecords): (Balanced & { networkId: st
 }
 
 /**
- * Returns for each published port the serving endpoints of its service in the ingress network, with
- * the port on which they listen.
+ * Returns the backends of each published port: the service's serving endpoints in the ingress network, with the target
+ * port.
  */
 export function publishedPorts(records: NetworkRecords): (Balanced & { port: PublishedPort })[] {
   const mesh = meshOf(records);
@@ -155,7 +158,7 @@ export function publishedPorts(records: NetworkRecords): (Balanced & { port: Pub
     const endpoints = mesh.flatMap(({ id }) => serving.get(`${port.service_id}/${id}`) ?? []);
     const ipv4 = addressesAt(0, endpoints);
     const ipv6 = addressesAt(1, endpoints);
-    // If a port is published at one address of the nodes only, that is an IPv4 address.
+    // A port that is published at only one host address is always IPv4.
     const hasIpv6 = port.host_ip === '' && ipv6.length === ipv4.length;
     const backends = [...ipv4, ...(hasIpv6 ? ipv6.map((address) => `[${address}]`) : [])];
     return { key: port.key, port, backends: backends.map((address) => `${address}:${port.target_port}`) };
@@ -163,9 +166,9 @@ export function publishedPorts(records: NetworkRecords): (Balanced & { port: Pub
 }
 
 /**
- * Who owns a name, the strongest rank first. A weaker rank gets no part of a name that a stronger one
- * claims in the same network. So a task that does not serve, because it starts or stops, leaves its
- * lasting names to another that does.
+ * Who gets a DNS name if several claim it, highest priority first. Within a network, only the claims of the highest
+ * priority count. So a task that is starting or stopping leaves its stable names (such as that of its slot) to a task
+ * that is serving. "by hand" means a standalone container.
  */
 const RANKS = ['service', 'serving task', 'idle task', 'by hand'] as const;
 type Rank = (typeof RANKS)[number];
@@ -173,8 +176,9 @@ type Rank = (typeof RANKS)[number];
 type Claim = [string, string, readonly string[]];
 
 /**
- * Returns the addresses of all names, by network id and by name in lower case. If several claims of one rank share a
- * name, it has the addresses of all. With `only`: just this network, at a fraction of the cost.
+ * Returns the addresses of all DNS names, by network id and lower-case name. If several claims of the same priority
+ * share a name, it resolves to all their addresses. With `onlyNetworkId`, computes just that network, which is much
+ * cheaper.
  */
 export function namesOf(records: NetworkRecords, only?: string): Map<string, Map<string, string[]>> {
   const claims = claimsOf(records, only);
@@ -182,7 +186,7 @@ export function namesOf(records: NetworkRecords, only?: string): Map<string, Map
   for (const rank of RANKS) {
     for (const [networkId, name, addresses] of claims[rank]) {
       const network = records.networks.get(networkId);
-      if (!network || network.ingress || name === '') continue; // the mesh's network has no names
+      if (!network || network.ingress || name === '') continue; // the ingress network has no names
       const names = found.get(networkId) ?? new Map<string, { rank: Rank; addresses: string[] }>();
       found.set(networkId, names);
       const key = name.toLowerCase();
@@ -194,7 +198,7 @@ export function namesOf(records: NetworkRecords, only?: string): Map<string, Map
   return new Map([...found].map(([networkId, names]) => [networkId, inOrder(names)]));
 }
 
-/** Sorts the addresses of each name. Nearly all names of a large network have only one, which needs no work. */
+/** Sorts the addresses of each name. Nearly all names of a large network have only one address, and are skipped. */
 function inOrder(names: ReadonlyMap<string, { addresses: string[] }>): Map<string, string[]> {
   const sorted = new Map<string, string[]>();
   for (const [name, { addresses }] of names)
@@ -227,7 +231,9 @@ function claimsOf(records: NetworkRecords, only?: string): Record<Rank, Claim[]>
   return claims;
 }
 
-/** By the key of the service's record. With `only`: just the endpoints in this network. */
+/**
+ * Groups the serving endpoints by the key of their service's record. With `onlyNetworkId`, includes just that network.
+ */
 function servingByService({ endpoints }: NetworkRecords, only?: string): Map<string, NetworkEndpoint[]> {
   const serving = [...endpoints.values()].filter(
     (endpoint) => endpoint.serving && (only === undefined || endpoint.network_id === only),
@@ -235,22 +241,22 @@ function servingByService({ endpoints }: NetworkRecords, only?: string): Map<str
   return groupBy(serving, ({ service_id, network_id }) => `${service_id}/${network_id}`);
 }
 
-/** 0: IPv4. 1: IPv6, which not all networks have. */
+/** `familyIndex` is 0 for IPv4, and 1 for IPv6, which not all networks have. */
 const addressesAt = (at: 0 | 1, endpoints: readonly NetworkEndpoint[]): string[] =>
   ordered(new Set(endpoints.flatMap(({ addresses }) => addresses.slice(at, at + 1))));
 
 const ordered = (addresses: ReadonlySet<string>): string[] => [...addresses].sort();
 
 /**
- * Returns 02:42 and the four bytes of the address. Engines up to 27 assign this address to a container by themselves,
- * and newer ones are configured to.
+ * Returns a container's MAC address: 02:42 and the four bytes of its IPv4 address. Engines up to 27 assign this address
+ * by default, and newer engines are configured to.
  */
 export function macOf(ipv4: string): string {
   return hardwareAddress('02:42', ipv4);
 }
 /**
- * Returns the address of a node's bridge in the ingress network. It shows the others
- * through which node a packet came in.
+ * Returns the MAC address of a node's bridge in the ingress network. It shows other nodes through which node a packet
+ * came in.
  */
 export function bridgeMacOf(ingressAddress: string): string {
   return hardwareAddress('02:53', ingressAddress);

@@ -1,12 +1,13 @@
 /**
  * Conflicts between overlay networks and the subnets that hosts use themselves. An overlay's bridge has a route in its
- * host's table, and the longer prefix wins. So an overlay works inside a wider route, and takes its addresses from that.
+ * host's table, and the longer prefix wins. So an overlay works inside a wider route, and takes over that part of its
+ * addresses.
  */
 import { isWithin, overlaps, subnetOf, type Block } from '../../lib/ip.js';
 import type { HostSubnet } from '../../proto/gen/swarm/v1/HostSubnet.js';
 import type { Node } from '../../proto/types.js';
 
-/** The scheduler asks about the same entries for each kind of task. */
+/** Cached, since the scheduler checks the same entries for each kind of task. */
 const parsed = new WeakMap<HostSubnet, Block | undefined>();
 function blockOf(entry: HostSubnet): Block | undefined {
   if (!parsed.has(entry)) parsed.set(entry, subnetOf(entry.subnet));
@@ -14,8 +15,8 @@ function blockOf(entry: HostSubnet): Block | undefined {
 }
 
 /**
- * Whether a host must not create an overlay with this subnet. It could lose its gateway or its neighbours, or its own
- * route would win, and take the packets of containers.
+ * Whether a host must not create an overlay with this subnet. The host could lose its gateway or its neighbours, or its
+ * own route would win, and capture the packets of containers.
  */
 export function rulesOut(entry: HostSubnet, overlay: Block): boolean {
   const { kind } = entry;
@@ -24,7 +25,10 @@ export function rulesOut(entry: HostSubnet, overlay: Block): boolean {
   return kind === 'connected' ? overlaps(own, overlay) : kind === 'routed' && isWithin(own, overlay);
 }
 
-/** Returns what keeps a node from creating an overlay. One that it has already stays usable. */
+/**
+ * Returns the host subnet that keeps a node from creating an overlay. An overlay that the node already has stays
+ * usable.
+ */
 export function obstacleOn({ description }: Node, overlay: Block): HostSubnet | undefined {
   const all = description?.host_subnets ?? [];
   const isThere = all.some(({ kind, subnet }) => kind === 'overlay' && subnetOf(subnet)?.base === overlay.base);
@@ -39,7 +43,10 @@ export interface SharedSubnet extends HostSubnet {
   nodes: Node[];
 }
 
-/** Returns what the hosts use outside the swarm. Most of them report the same, which is listed once. */
+/**
+ * Returns the subnets that the hosts use outside the swarm. A subnet that several hosts report is listed once, with all
+ * their nodes.
+ */
 export function hostSubnetsOf(nodes: Iterable<Node>): SharedSubnet[] {
   const found = new Map<string, SharedSubnet>();
   for (const node of nodes)

@@ -1,6 +1,7 @@
 /**
- * Finds hostnames that get around the rule of short-names.ts. An engine answers for the hostnames of its own containers
- * before it asks our name server, in the ingress network too, and has no setting against that. Pure.
+ * Finds container hostnames that break the rule that a short name resolves within the caller's own stack first
+ * (short-names.ts). An engine answers for the hostnames of its own containers before it asks our name server, also in
+ * the ingress network, and that cannot be disabled. Pure.
  */
 import { groupBy } from '../../lib/group-by.js';
 import { someOf } from '../../lib/some-of.js';
@@ -10,22 +11,25 @@ import { storedNetworks, usesMesh } from './needs.js';
 
 export interface HostnameConflict {
   hostname: string;
-  /** The services with that hostname. Like the callers, they are sorted. */
+  /** The services with that hostname, sorted. */
   services: string[];
-  /** The services of other stacks that may reach them when they mean one of their own. */
+  /** The services of other stacks that may reach those services when they mean a service of their own stack, sorted. */
   callers: string[];
 }
 
-/** No network has this name. */
+/** Stands for the ingress network. No real network has this name. */
 const MESH = '';
 
-/** Returns "" for a template whose results differ from stack to stack, or are no names of tasks. */
+/**
+ * Returns the normalized hostname, or "" if it has a template other than the slot. Such hostnames differ from stack to
+ * stack, or are not DNS names of tasks.
+ */
 function readHostname({ task_template }: ServiceSpec): string {
   const hostname = task_template.container_spec.hostname.toLowerCase().replace(/\s/g, '');
   return hostname.replaceAll('{{.task.slot}}', '').includes('{{') ? '' : hostname;
 }
 
-/** `nameNetwork`: returns the name of the network that a specification refers to. */
+/** `getNetworkName` resolves a specification's reference to a network. */
 export function findHostnameConflicts(
   specs: readonly ServiceSpec[],
   nameNetwork: (target: string) => string,

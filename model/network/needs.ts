@@ -1,6 +1,6 @@
 /**
- * The networks that a service and its tasks need. Pure. Shared by the code that validates, allocates, holds tasks back
- * until they have their addresses, and places them.
+ * The networks that a service and its tasks need. Pure. Shared by validation, the allocator, the orchestrator and the
+ * scheduler.
  */
 import { isEncrypted as hasEncryption } from './encryption.js';
 import { leadsToTasks } from '../route/ports.js';
@@ -23,7 +23,7 @@ const ENGINE_NETWORKS: readonly string[] = ['host', 'bridge', 'none'];
 
 export const isEngineNetwork = (target: string): boolean => ENGINE_NETWORKS.includes(target);
 
-/** Returns the specification's networks that the cluster stores. */
+/** Returns the specification's networks that are objects of the cluster, without the engine's own networks. */
 export function storedNetworks({ networks }: Pick<TaskSpec, 'networks'>): NetworkAttachmentConfig[] {
   return networks.filter(({ target }) => !isEngineNetwork(target));
 }
@@ -34,7 +34,7 @@ export const portsOf = ({ endpoint_spec: endpoint }: Pick<ServiceSpec, 'endpoint
 /** Whether the routing mesh publishes the port, on every node. */
 export const isMeshPort = (port: PortConfig): boolean => port.publish_mode === 'ingress';
 
-/** Whether the service's tasks are in the ingress network, by which published ports and proxies reach them. */
+/** Whether the service's tasks are in the ingress network, through which published ports and proxies reach them. */
 export const usesMesh = (spec: Pick<ServiceSpec, 'endpoint_spec' | 'routes'>): boolean =>
   portsOf(spec).some(isMeshPort) || spec.routes.some(leadsToTasks);
 
@@ -52,9 +52,9 @@ export function needsAddresses(task: Task): boolean {
 export const hasAddresses = (task: Task): boolean => task.networks.length > 0 || !needsAddresses(task);
 
 /**
- * Whether the task owns its addresses. It does until it has ended, even if its node is down, since the node may still
- * run it. An unwanted task that was never sent to a node will never run, and owns none. Once this is false, it stays
- * false.
+ * Whether the task's addresses must stay allocated. They do until the task has terminated, even if its node is down,
+ * since the node may still run it. A task that is no longer desired and was never assigned will never run, and holds
+ * none. Once this is false, it stays false.
  */
 export function holdsAddresses({ networks, status, desired_state: desired }: Task): boolean {
   if (networks.length === 0 || isTerminal(status.state)) return false;

@@ -14,8 +14,8 @@ export const NETWORK_OPTIONS = {
 const KNOWN: ReadonlySet<string> = new Set(Object.values(NETWORK_OPTIONS));
 
 /**
- * Returns warnings about options of a new network that have no effect. They are kept, as in
- * Docker, but may be typing errors.
+ * Returns warnings about options of a new network that have no effect. Such options are stored, as in Docker, but may
+ * be typos.
  */
 export function optionWarnings(
   network: string,

@@ -1,4 +1,7 @@
-/** The verdict on the paths between nodes, from what the nodes report (agent/network/paths/). Pure. */
+/**
+ * Diagnoses broken network paths between nodes, from the probe results that the nodes report (agent/network/paths/).
+ * Pure.
+ */
 import { someOf } from '../../lib/some-of.js';
 import type { NetworkPath } from '../../proto/gen/swarm/v1/NetworkPath.js';
 import type { Node } from '../../proto/types.js';
@@ -17,17 +20,20 @@ export interface BrokenPath {
   from: Node;
   to: Node;
   path: NetworkPath;
-  /** The likely one. `nat`: one of the two is behind NAT, and they have no tunnel. */
+  /** The likely cause. `nat` means that one of the two nodes is behind NAT, and they have no WireGuard tunnel. */
   cause: 'routing' | 'firewall' | 'nat' | 'two_nats' | 'mtu';
 }
 
-/** The silence of any other node says nothing about the network, and its own report may be outdated. */
+/**
+ * Whether the node answers the managers. If it does not, its silence says nothing about the network, and its own report
+ * may be outdated.
+ */
 export function isResponsive({ status }: Node): boolean {
   const reason = nodeReason(status);
   return status.state === 'ready' && reason !== 'busy' && reason !== 'restarting' && reason !== 'unreachable';
 }
 
-/** `paths`: what `from` has found. Default: what it has last reported. */
+/** `paths` are the probe results of the node `from`. By default, its last reported ones. */
 export function brokenPathsOf(
   from: Node,
   nodes: Pick<Nodes, 'get'>,
@@ -48,7 +54,7 @@ function causeOf({ carried, encrypted }: NetworkPath, [from, to]: [Node, Node]):
   return hidden === 1 && !encrypted ? 'nat' : 'firewall';
 }
 
-/** Returns the ids of the nodes that reach no other, although others are up. */
+/** Returns the ids of the nodes that reach no other node, although others are up. */
 export function isolatedNodes(nodes: Nodes): Set<string> {
   const isolated = new Set<string>();
   for (const node of nodes.values()) {
@@ -66,7 +72,7 @@ export interface PathExplanation {
   advice: string;
 }
 
-/** Explains the broken paths of one node. Those with the same port and cause share an explanation. */
+/** Explains the broken paths of one node. Paths with the same port and cause share an explanation. */
 export function explainPaths(broken: readonly BrokenPath[]): PathExplanation[] {
   const [first] = broken;
   if (!first) return [];

@@ -2,7 +2,10 @@
 import { BlockList, isIPv6 } from 'node:net';
 import { isAddress } from '../../proto/check.js';
 
-/** Addresses of groups, of no host, or (IPv6) of a link that only its own host can name. */
+/**
+ * Multicast, broadcast and unspecified addresses, and IPv6 link-local addresses, which need a zone that only their own
+ * host knows.
+ */
 const NOWHERE = new BlockList();
 NOWHERE.addSubnet('0.0.0.0', 8);
 NOWHERE.addSubnet('224.0.0.0', 4);

@@ -1,4 +1,4 @@
-/** What users can do about a network that runs out of addresses. */
+/** Returns advice for a network that is running out of addresses. */
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { NetworkSpec } from '../../proto/types.js';
 

@@ -1,15 +1,15 @@
 /**
- * Whose service a name means, where stacks share networks. The name server answers by this rule, and the warnings
- * predict it. Pure.
+ * Decides which service a short DNS name resolves to when stacks share a network: the caller's own stack comes first.
+ * The name server answers by this rule, and the warnings predict it. Pure.
  */
 import type { NetworkEndpoint } from '../../proto/gen/swarm/v1/NetworkEndpoint.js';
 import type { NetworkService } from '../../proto/gen/swarm/v1/NetworkService.js';
 import type { NetworkRecords } from './facts.js';
 
 /**
- * Searches the caller's own stack, and everybody's names only if that lacks the name. An empty result is a result: a
- * service without tasks keeps its names. `search` looks in all networks of the caller, among the names of one stack or,
- * without a stack, among all.
+ * Searches the caller's own stack, and all stacks only if the own stack lacks the name. An empty result counts as
+ * found: a service without tasks keeps its names. `search` must look in all networks of the caller, among the names of
+ * the given stack, or of all stacks if none is given.
  */
 export function searchOwnStackFirst<Found>(
   stack: string,
@@ -18,14 +18,17 @@ export function searchOwnStackFirst<Found>(
   return (stack === '' ? undefined : search(stack)) ?? search();
 }
 
-/** Returns the stack of each service, by its id. */
+/** Returns the stack of each service, by service id. */
 export function mapServicesToStacks({ services }: NetworkRecords): Map<string, string> {
   const stacks = new Map<string, string>();
   for (const { service_id, stack } of services.values()) stacks.set(service_id, stack);
   return stacks;
 }
 
-/** The service's record goes first, since a service can get another label while its tasks run. */
+/**
+ * Returns the endpoint's stack. The service's record takes precedence, since a service's stack label can change while
+ * its tasks run.
+ */
 export const findStack = (endpoint: NetworkEndpoint, stacks: ReadonlyMap<string, string>): string =>
   stacks.get(endpoint.service_id) ?? endpoint.stack;
 
@@ -45,7 +48,10 @@ export function selectStack(
 /** Stands for the slot in `NetworkService.slot_hostname`. No hostname has this character. */
 export const SLOT_MARK = '#';
 
-/** Whether a task of the service could have this lasting name, in some slot or on some node. `name`: in lower case. */
+/**
+ * Whether `name` (in lower case) could be the stable DNS name of one of the service's tasks, in some slot or on some
+ * node.
+ */
 export function mayNameTask(service: NetworkService, name: string): boolean {
   if ([service.name, ...service.aliases].some((each) => name.endsWith(`.tasks.${each.toLowerCase()}`))) return true;
   const [first = '', ...others] = service.slot_hostname.toLowerCase().split(SLOT_MARK);

@@ -6,7 +6,10 @@ import { isEngineNetwork } from './needs.js';
 export const withNetworkNames = (spec: ServiceSpec, networks: readonly Network[]): ServiceSpec =>
   mapTargets(spec, (target) => networks.find(({ id }) => id === target)?.spec.name ?? target);
 
-/** Applies `change` to each network that the specification refers to, except those of the engines. */
+/**
+ * Applies `change` to each network that the specification refers to, except the engine's own networks (host, bridge,
+ * none).
+ */
 export function mapTargets(spec: ServiceSpec, change: (target: string) => string): ServiceSpec {
   const networks = spec.task_template.networks.map((network) => ({
     ...network,

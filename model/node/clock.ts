@@ -1,8 +1,8 @@
-/** The words about wrong clocks. No host can tell whose is right, so users get both readings. */
+/** Texts about clock skew between hosts. No host can tell whose clock is right, so users get both readings. */
 import { rfc3339, type Millis } from '../../lib/clock.js';
 import { formatSpan } from '../../lib/format.js';
 
-/** Clocks that differ by less do no harm, and a busy host may answer that late. */
+/** A smaller skew does no harm, and a busy host may answer that late. */
 export const SKEW_MAX: Millis = 2 * 60_000;
 
 export const SET_CLOCK =

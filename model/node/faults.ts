@@ -1,8 +1,8 @@
-/** The lasting faults that nodes report about their hosts (agent/faults.ts). */
+/** The persistent faults that nodes report about their hosts (agent/faults.ts). */
 import type { NodeFault } from '../../proto/gen/swarm/v1/NodeFault.js';
 import type { Node, NodeDescription } from '../../proto/types.js';
 
-/** Each is also the code of a rule in model/health/, except for `degraded`, which is a note. */
+/** Each code is also the code of a rule in model/health/, except for `degraded`, which is a note. */
 export const FAULT_CODES = [
   'runtime_unavailable',
   'engine_rules_missing',
@@ -24,7 +24,7 @@ export interface Fault extends NodeFault {
 
 export const RUN_CHECK = 'Run "swarm check" on that host';
 
-/** A node that is down has none, since its report is old. */
+/** Returns the node's faults with this code. A node that is down has none, since its report is outdated. */
 export function faultsOf({ description, status }: Node, code: FaultCode): NodeFault[] {
   if (!description || status.state === 'down') return [];
   return [...description.faults, ...inabilitiesOf(description)].filter((fault) => knownCodeOf(fault) === code);
@@ -43,12 +43,14 @@ const knownCodeOf = ({ code }: NodeFault): FaultCode =>
     ? 'network_failed'
     : (FAULT_CODES.find((known) => known === code) ?? 'host_check_failed');
 
-/** These have fields of their own, which the scheduler reads. */
+/**
+ * Converts network problems to faults. They have their own fields in the node's description, which the scheduler reads.
+ */
 function inabilitiesOf({ network_problem, encryption_problem, wireguard_key }: NodeDescription): Fault[] {
   const unable = (networks: string, detail: string): Fault[] => [
     { code: 'network_failed', text: `tasks in ${networks} networks cannot start there`, detail, advice: RUN_CHECK },
   ];
   if (network_problem !== '') return unable('overlay', network_problem);
-  // Encryption is optional: a host that never had it lacks nothing.
+  // Encryption is optional: for a host that never had a key, this is not a fault.
   return wireguard_key !== '' && encryption_problem !== '' ? unable('encrypted', encryption_problem) : [];
 }

@@ -1,6 +1,7 @@
 /**
- * Decides which workers may read the swarm, for proxies and monitors that should not run on managers. The permission
- * is a node label: a worker cannot set it, every Docker client can, and a constraint on it places those services.
+ * Decides which workers may read the swarm's state, for proxies and monitors that should not run on managers. The
+ * permission is a node label, because a worker cannot set its own labels, any Docker client of a manager can, and a
+ * constraint on the label can place those services.
  */
 import type { Node } from '../../proto/types.js';
 

@@ -1,4 +1,7 @@
-/** What a planned reboot (`Node.reboot`) means for others. manager/services/reboots leads it through its states. */
+/**
+ * Reads the state of a node's planned reboot (`Node.reboot`). manager/services/reboots drives the reboot through its
+ * states.
+ */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import type { Reboot } from '../../proto/gen/swarm/v1/Reboot.js';
 import type { Node } from '../../proto/types.js';
@@ -7,23 +10,26 @@ interface Nodes {
   nodes: { values(): Iterable<Node> };
 }
 
-/** Whether the host is about to reboot, or has not returned from that. */
+/** Whether the host is about to reboot, or has not returned from its reboot. */
 export const isLeaving = ({ reboot }: Node): boolean => reboot !== null && reboot.state !== 'booted';
 
-/** There is at most one. */
+/** At most one node reboots at a time. */
 export function rebootingNode({ nodes }: Nodes): Node | undefined {
   for (const node of nodes.values()) if (node.reboot) return node;
   return undefined;
 }
 
-/** Returns until when a planned reboot explains that there is no leader: one or two managers can spare none. */
+/**
+ * Returns until when a planned reboot explains that there is no leader. With one or two managers, rebooting any of them
+ * loses the quorum.
+ */
 export function leaderlessUntil({ nodes }: Nodes): Millis | undefined {
   const managers = [...nodes.values()].filter(({ manager_status }) => manager_status);
   const reboot = managers.length <= 2 ? managers.find(isLeaving)?.reboot : undefined;
   return reboot ? parseTime(reboot.until) : undefined;
 }
 
-/** Returns what the node does, such as "reboots, and is awaited until 12:00:00 UTC". */
+/** Describes the state of the reboot, such as "reboots, and is awaited until 12:00:00 UTC". */
 export function rebootText({ state, waits_for, until }: Reboot, isUp: boolean): string {
   const end = `until ${until.slice(11, 19)} UTC`;
   if (!isUp) return `reboots, and is awaited ${end}`;

@@ -1,11 +1,15 @@
-/** The progress in replacing the cluster's root, from what nodes report about their certificates. Pure. */
+/**
+ * The progress of a rotation of the cluster's root CA, derived from what nodes report about their certificates. Pure.
+ */
 import { rootDigest } from '../../proto/join-token.js';
 import type { Cluster, Node } from '../../proto/types.js';
 
 export interface RotationProgress {
-  /** Digest of the root that will be the only one. */
+  /** The digest of the root that remains after the rotation. */
   digest: string;
-  /** Nodes without a certificate of that root. The rotation waits for them, as long as they are in the cluster. */
+  /**
+   * Nodes without a certificate issued by that root. The rotation waits for them, as long as they are in the cluster.
+   */
   uncertified: Node[];
   /** Nodes that are up and also trust another root. A node that is down drops that root when it returns. */
   trustful: Node[];

@@ -3,8 +3,8 @@ import type { Node } from '../../proto/types.js';
 import { isLoopback } from '../network/reach.js';
 
 /**
- * Returns the addresses at which managers serve the Docker API or the page. The node with the id `here` comes first,
- * and only its address may be one of loopback.
+ * Returns the addresses at which managers serve the Docker API or the web UI (`page`). The node `localNodeId` comes
+ * first, and only its address may be a loopback address.
  */
 export function servedAt(nodes: Iterable<Node>, what: 'docker_api' | 'page', here?: string): HostPort[] {
   const hereFirst = [...nodes].sort((a, b) => Number(b.id === here) - Number(a.id === here));

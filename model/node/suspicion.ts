@@ -1,4 +1,7 @@
-/** Nodes that are silent, but not down: docs/internals/sessions.md. Pure. */
+/**
+ * Suspect nodes: nodes that have stopped sending heartbeats, but are not marked down (docs/internals/sessions.md).
+ * Pure.
+ */
 import type { Node } from '../../proto/types.js';
 import { nodeReason } from '../reasons.js';
 
@@ -9,5 +12,5 @@ export function isSuspect({ status }: Node): boolean {
   return reason === 'busy' || reason === 'unreachable';
 }
 
-/** The counts leave out nodes that are down. While most are silent, none whose host answers is marked down. */
+/** The counts exclude nodes that are down. While most nodes are silent, no node whose host answers is marked down. */
 export const isMostSilent = ({ nodes, silent }: { nodes: number; silent: number }): boolean => silent > nodes / 2;

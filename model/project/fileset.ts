@@ -1,6 +1,7 @@
 /**
- * A fileset is one mounted file or folder of a project, as it travels and as managers store it. It is a gzip stream of
- * the manifest's text, a line end, and the content of each file in the manifest's order.
+ * Packs and reads filesets. A fileset is one mounted file or folder of a stack's project directory, in the form in
+ * which it is uploaded and stored by managers. It is a gzip stream of the manifest (the list of its files, in JSON), a
+ * newline, and the content of each file in the manifest's order.
  */
 import { createHash } from 'node:crypto';
 import { pipeline, Readable } from 'node:stream';
@@ -11,11 +12,10 @@ import { damaged, digestOf, parseManifest, sameContent, type FileEntry, type Man
 
 type Bytes = AsyncIterable<Buffer>;
 
-/** The reader of the result gets the errors of both. */
+/** Errors of both streams reach the reader of the result. */
 const piped = (source: Bytes, through: NodeJS.ReadWriteStream): Bytes =>
   pipeline(Readable.from(source, { objectMode: false }), through, () => undefined) as Bytes;
 
-/** `text`: that of the manifest. */
 export function packFileset(text: string, contentOf: (path: string, entry: FileEntry) => Promise<Buffer>): Bytes {
   async function* parts(): AsyncGenerator<Buffer> {
     yield Buffer.from(`${text}\n`);
@@ -24,7 +24,7 @@ export function packFileset(text: string, contentOf: (path: string, entry: FileE
   return piped(parts(), createGzip());
 }
 
-/** Packs a fileset from the files of others, which list them in the same order. Throws FILESET_DAMAGED. */
+/** Packs a fileset from the files in other filesets, which list them in the same order. Throws FILESET_DAMAGED. */
 export function assembleFileset(text: string, parts: readonly Fileset[]): Bytes {
   const sources = parts.map(({ manifest, files }) => ({ manifest, files: files[Symbol.asyncIterator]() }));
   return packFileset(text, async (path, entry) => {
@@ -37,11 +37,14 @@ export function assembleFileset(text: string, parts: readonly Fileset[]): Bytes 
 
 export interface Fileset {
   manifest: Manifest;
-  /** The content of a file is valid until the next one is requested. It throws at its end if it is not the manifest's. */
+  /**
+   * A file's `content` can be read until the next file is requested. It throws at its end if it does not match the
+   * manifest.
+   */
   files: AsyncIterable<{ path: string; entry: FileEntry; content: Bytes }>;
 }
 
-/** Runs `use` on the fileset, which may come from anybody. Throws FILESET_DAMAGED if it is not the one with this digest. */
+/** Runs `use` on an untrusted fileset. Throws FILESET_DAMAGED if it does not match `digest`. */
 export async function readFileset<Result>(
   packed: Bytes,
   digest: string,
@@ -58,7 +61,7 @@ export async function readFileset<Result>(
   }
 }
 
-/** Reads all of it. Throws FILESET_DAMAGED. */
+/** Reads and verifies the whole fileset. Throws FILESET_DAMAGED. */
 export const verifyFileset = (packed: Bytes, digest: string): Promise<void> =>
   readFileset(packed, digest, async ({ files }) => {
     for await (const { content } of files) await drain(content);
@@ -99,7 +102,7 @@ class Input {
     this.#pieces = bytes[Symbol.asyncIterator]();
   }
 
-  /** Returns up to `most` bytes, and none at the end. */
+  /** Returns up to `maxBytes` bytes, or an empty buffer at the end of the stream. */
   async take(most: number): Promise<Buffer> {
     await this.#fill();
     const piece = this.#rest.subarray(0, most);

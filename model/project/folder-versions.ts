@@ -1,9 +1,12 @@
-/** Which files a revision of a stack has for its writable folders. Pure. */
+/**
+ * Which version of the files a stack revision has for each writable project folder. A version is identified by the
+ * digest of the uploaded files. Pure.
+ */
 import type { FolderVersion } from '../../proto/gen/swarm/v1/FolderVersion.js';
 import type { ServiceSpec, StackRevision } from '../../proto/types.js';
 import { folderMountsOf } from './mounts.js';
 
-/** Returns a version for each folder of the services. If they disagree, the first service decides. */
+/** Returns a version for each folder that the services mount. If services disagree, the first one wins. */
 export function versionsIn(specs: readonly ServiceSpec[], since: string): FolderVersion[] {
   const mounts = specs.flatMap(({ task_template }) => folderMountsOf(task_template));
   return mounts
@@ -19,6 +22,9 @@ export function versionsIn(specs: readonly ServiceSpec[], since: string): Folder
     }));
 }
 
-/** Older managers have stored no folders. But a deploy lists its own services before those that it has left out. */
+/**
+ * Older managers did not store `folders`, so they are derived from the services. That works because a revision lists
+ * the deployed services before those that the deploy left unchanged.
+ */
 export const foldersOf = ({ folders, services, created_at }: StackRevision): FolderVersion[] =>
   folders.length > 0 ? folders : versionsIn(services, created_at);

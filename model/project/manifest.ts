@@ -1,4 +1,7 @@
-/** The list of what a mounted file or folder of a project contains. Pure. */
+/**
+ * The manifest of a fileset: the list of files, folders and links in one mounted file or folder of a stack's project
+ * directory. Pure.
+ */
 import { createHash } from 'node:crypto';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -15,11 +18,14 @@ export type Entry = FileEntry | { kind: 'folder'; mode: number } | { kind: 'link
 
 /**
  * Entries by their paths, each folder before its content. "" is the top folder. A manifest has neither times nor
- * owners, so every checkout of a commit has the same one.
+ * owners, so every checkout of a commit has the same manifest.
  */
 export type Manifest = ReadonlyMap<string, Entry>;
 
-/** Of a folder. A file has no more than its permissions, so that it never runs with the rights of its owner. */
+/**
+ * The mode bits that a folder may have. A file only has permission bits, so that it never runs with the rights of its
+ * owner.
+ */
 export const FOLDER_MODE_MASK = 0o3777;
 export const FILE_MODE_MASK = 0o777;
 
@@ -28,7 +34,7 @@ export const nameOf = (path: string): string => path.slice(path.lastIndexOf('/')
 export const childOf = (folder: string, name: string): string => (folder === '' ? name : `${folder}/${name}`);
 export const isInside = (path: string, folder: string): boolean => folder === '' || `${path}/`.startsWith(`${folder}/`);
 
-/** As git tells: by a null byte near the beginning. */
+/** Like git, treats a file as binary if it has a null byte within this many bytes. */
 export const BINARY_PROBE_BYTES = 8000;
 export const looksBinary = (head: Uint8Array): boolean => head.subarray(0, BINARY_PROBE_BYTES).includes(0);
 
@@ -39,14 +45,14 @@ export const isPlaceholder = (path: string): boolean => PLACEHOLDERS.has(nameOf(
 const ENV_FILE = /^(\.env(\.(?!(example|sample|dist|template)$).+)?|.+\.env)$/i;
 export const isEnvFile = (path: string): boolean => ENV_FILE.test(nameOf(path));
 
-/** Whether it is a file or a link. */
+/** Whether the entry is a file or a link. */
 export const isLeaf = (entry: Pick<Entry, 'kind'> | undefined): boolean =>
   entry !== undefined && entry.kind !== 'folder';
 
 export const hasFiles = (manifest: Manifest): boolean =>
   [...manifest].some(([path, { kind }]) => kind !== 'folder' && !isPlaceholder(path));
 
-/** Whether both have the same content, whatever their modes. Undefined stands for a path that does not exist. */
+/** Whether two entries have the same content, whatever their modes. Undefined stands for a path that does not exist. */
 export function sameContent(a: Entry | undefined, b: Entry | undefined): boolean {
   if (a?.kind === 'file' && b?.kind === 'file') return a.hash === b.hash;
   if (a?.kind === 'link' && b?.kind === 'link') return a.target === b.target;
@@ -62,7 +68,7 @@ export function changedPaths(before: Manifest, after: Manifest): string[] {
   return [...new Set([...before.keys(), ...after.keys()])].filter(differs).sort();
 }
 
-/** The same manifest always gives the same text. */
+/** The output is deterministic: the same manifest always gives the same text. */
 export function manifestText(manifest: Manifest): string {
   const rows = [...manifest]
     .sort(([a], [b]) => (a < b ? -1 : 1))
@@ -73,15 +79,15 @@ export function manifestText(manifest: Manifest): string {
   return JSON.stringify(rows);
 }
 
-/** Names the fileset with this manifest. */
+/** Returns the digest that identifies the fileset with this serialized manifest. */
 export const digestOf = (text: string): string => createHash('sha256').update(text).digest('hex');
 export const isDigest = (text: string): boolean => /^[0-9a-f]{64}$/.test(text);
 
 export const damaged = (why: string): SwarmError => swarmError('FILESET_DAMAGED', { why });
 
 /**
- * Reads a manifest from anybody. Every path lies in a folder of the manifest, so none leads out of the top folder or
- * through a link. Throws FILESET_DAMAGED.
+ * Parses an untrusted manifest. Every path must be in a folder of the manifest, so that none leads out of the top
+ * folder or through a link. Throws FILESET_DAMAGED.
  */
 export function parseManifest(text: string): Manifest {
   const rows = rowsOf(text);

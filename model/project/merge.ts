@@ -1,41 +1,48 @@
 /**
- * The three-way merge of a project's files into a volume that tasks may have written to. As with dpkg's conffiles, an
- * edit arrives where the volume still has what the project last put there. What a task has written stays. Pure.
+ * The three-way merge of a project's files into a volume that tasks may have written to. As with dpkg's conffiles, a
+ * changed file is applied only where the volume still has what the project last put there. What a task has written is
+ * kept. Pure.
  */
 import type { MergeConflict } from '../../proto/gen/swarm/v1/MergeConflict.js';
 import { changedPaths, isInside, isLeaf, parentOf, sameContent, type Entry, type Manifest } from './manifest.js';
 
-/** `other`: a socket, a pipe or a device. */
+/** What the volume has at a path. `other` is a socket, a pipe or a device. */
 export type Found = Entry | { kind: 'other' };
 
-/** What has come from the project. */
+/** Records which contents of the volume came from the project. */
 export interface Provenance {
-  /** What the project has last had at each path of the volume. */
+  /** What the project last had at each path of the volume. */
   base: Manifest;
-  /** The files and links of `base` whose content a task had first. They stay the task's, though the project has them too. */
+  /**
+   * The files and links of `base` whose content a task wrote first. They belong to the task, although the project has
+   * them too.
+   */
   taskPaths: ReadonlySet<string>;
 }
 
 export interface MergeInput extends Provenance {
   wanted: Manifest;
-  /** False: no rollback could bring a file back. */
+  /** False if no rollback could bring a deleted file back. */
   mayDelete: boolean;
-  /** What the volume has at `pathsToRead`. */
+  /** What the volume has at the paths from `listPathsToRead`. */
   found: ReadonlyMap<string, Found>;
-  /** Those of `binaryFolders` in which tasks have written a binary file. */
+  /** The folders from `listChangedBinaryFolders` in which tasks have written a binary file. */
   dataFolders: readonly string[];
-  /** What `base` had before the last merge, at the paths that this has changed. Null: nothing. */
+  /** What `base` had before the last merge, at the paths which that merge changed. Null if the path did not exist. */
   replaced?: readonly (readonly [string, Entry | null])[];
 }
 
-/** `put` replaces what is there. `remove` leaves a folder that is not empty. */
+/** `put` replaces what is there. `remove` skips a folder that is not empty. */
 export type MergeStep = { path: string } & (
   | { do: 'remove' }
   | { do: 'put'; entry: Entry }
   | { do: 'chmod'; mode: number }
 );
 
-/** In the next `base`, a path with a conflict keeps its entry, so the edit arrives once the conflict is resolved. */
+/**
+ * In the next `base`, a path with a conflict keeps its old entry, so the change is applied once the conflict is
+ * resolved.
+ */
 export interface Merge extends Provenance {
   /** In the order in which they must be carried out. */
   steps: MergeStep[];
@@ -50,8 +57,8 @@ export function pathsToRead(base: Manifest, wanted: Manifest): string[] {
 }
 
 /**
- * Returns the folders in which the project has changed a binary file. If tasks have done so too, a program keeps its
- * state there, and the files of two such states must never be mixed.
+ * Returns the folders in which the project has changed a binary file. If tasks have also written binary files there,
+ * the folder holds a program's state, and files from two different states must never be mixed.
  */
 export function binaryFolders(base: Manifest, wanted: Manifest): string[] {
   const isBinary = (entry: Entry | undefined): boolean => entry?.kind === 'file' && entry.isBinary;
@@ -68,7 +75,7 @@ export function planMerge({
   dataFolders,
   replaced = [],
 }: MergeInput): Merge {
-  // The last merge can always be taken back, or one upload would block a rollback.
+  // The last merge can always be undone, or one upload would block a rollback.
   const undone = new Set(
     replaced.flatMap(([path, entry]) => (sameContent(wanted.get(path), entry ?? undefined) ? path : [])),
   );
@@ -83,7 +90,7 @@ export function planMerge({
     const cause = isDone ? undefined : causeOf(path, has(old) && !taskPaths.has(path));
     if (cause) {
       if (entry?.kind !== 'folder' || present) conflicts.push({ path, cause });
-      if (!entry && cause !== 'data') next.delete(path); // it is the task's from now on
+      if (!entry && cause !== 'data') next.delete(path); // it now belongs to the task
       continue;
     }
     if (entry) next.set(path, entry);
@@ -111,7 +118,10 @@ export function planMerge({
   }
 }
 
-/** A conflict may keep an entry whose folder the project has given up. It is the task's from then on. */
+/**
+ * Removes entries whose folder is not in the manifest. A conflict may keep an entry whose folder the project has
+ * removed. That entry then belongs to the task.
+ */
 export function withoutOrphans(manifest: Manifest): Manifest {
   const whole = new Map<string, Entry>();
   for (const [path, entry] of [...manifest].sort(([a], [b]) => (a < b ? -1 : 1)))

@@ -1,4 +1,8 @@
-/** The project files that a specification mounts. docs/internals/project-files.md has the design. Pure. */
+/**
+ * The project files that a specification mounts: local files and folders that a deploy uploads, each as a fileset. A
+ * read-only mount gets a copy of the files, and a writable mount is merged into a volume.
+ * docs/internals/project-files.md has the design. Pure.
+ */
 import type { FilesetRef } from '../../proto/gen/swarm/v1/FilesetRef.js';
 import type { FolderVersion } from '../../proto/gen/swarm/v1/FolderVersion.js';
 import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
@@ -32,8 +36,9 @@ export const mayBeReproducible = ({ volume, is_data, is_bound }: ProjectMount): 
   volume !== '' && !is_data && !is_bound;
 
 /**
- * Whether the volume only counts as data once a task has written to it. Until then any node can make an equal copy from
- * the project's files, so it has no record and binds no task. `spec`: that of the task's service now.
+ * Whether the volume only counts as data once a task has written to it. Until then, any node can create an identical
+ * copy from the project's files, so the store does not track the volume, and it ties no task to a node. `spec` is the
+ * current spec of the task's service.
  */
 export function isReproducible(task: Pick<Task, 'spec'>, spec: Pick<ServiceSpec, 'volumes'>, name: string): boolean {
   const mount = task.spec.container_spec.project_mounts.find(({ volume }) => volume === name);
@@ -41,8 +46,9 @@ export function isReproducible(task: Pick<Task, 'spec'>, spec: Pick<ServiceSpec,
 }
 
 /**
- * For a second container of a database, which may need its settings from the project. It gets read-only copies, so that
- * nothing is merged into a real volume. The volume `kept` stays.
+ * Returns the spec for a second container of a database, which may need its settings from the project. The container
+ * gets read-only copies of the project files, so that nothing is merged into a real volume. The mount of `keptVolume`
+ * is unchanged.
  */
 export function withCopiesOnly(spec: ContainerSpec, kept: string): ContainerSpec {
   const projectOf = ({ type, source }: Mount): ProjectMount | undefined =>

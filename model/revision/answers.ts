@@ -1,6 +1,7 @@
 /**
- * Judges a release by what a service's routes answer, against the minutes before it. docs/internals/releases.md gives
- * the reasons. Each list of periods has the oldest first.
+ * Decides whether a release has made a service worse, by comparing the HTTP error rate of its routes with the minutes
+ * before the release (the baseline). A period has the request counts between two samples, and each list of periods is
+ * sorted oldest first. docs/internals/releases.md gives the reasons.
  */
 import type { Millis } from '../../lib/clock.js';
 import { chanceOfErrors } from '../usage/chance.js';
@@ -16,38 +17,42 @@ import {
 
 /** Fewer requests prove nothing. */
 const LEAST_REQUESTS = 10;
-/** The same, where there is nothing to compare them with. */
+/** The minimum if there is no baseline to compare the requests with. */
 const LEAST_ALONE = 20;
-/** A clear rise in the share of errors. */
+/** A rise of the error rate by this much is significant. */
 const CLEARLY = 0.05;
-/** The same, among requests of which the release has had only a small part. */
+/** The rise that causes a doubt if the release has served only a small part of the requests. */
 const A_HINT = 0.01;
-/** Errors beyond twice the usual number. */
+/** This many errors beyond twice the baseline's number also cause a doubt. */
 const A_FEW = 3;
 const MOST = 0.5;
-/** The most that one look may risk to call an equal version worse. */
+/** The highest accepted probability that one evaluation calls an equally good version worse. */
 const RISK = 1e-5;
-/** Errors must show in each of so many parts of the time. Those of one moment have another cause. */
+/** Errors must occur in each of this many parts of a time window. A single burst of errors has another cause. */
 const PARTS = 3;
 
 export type AnswersVerdict =
-  /** `doubtful`: the latest answers are bad, so the next ones will tell. */
+  /** `doubtful`: the latest responses are bad, but more are needed to decide. */
   | { kind: 'no_worse' | 'doubtful' }
-  /** `figures`: for users. */
+  /** `figures`: the evidence, as text for users. */
   | { kind: 'answers_worse' | 'still_fails'; figures: string };
 
 export interface Comparison {
-  /** From `answersBefore`. Undefined: the service had no routes. */
+  /** The baseline, from `computeBaseline`. Undefined if the service had no routes. */
   before: Tally | undefined;
-  /** Since then, only the release answers. Errors of the change itself, such as a restart, do not count. */
+  /**
+   * From this time on, only the new release serves requests. Earlier errors, such as those of the restart itself, do
+   * not count.
+   */
   since: Millis;
-  /** For how many periods with requests the errors must last. */
+  /** For how many periods with requests the errors must persist. */
   lasting: number;
 }
 
 /**
- * Returns the worst stretch that ends at `until`, since a site that has just begun to fail gets its fix next. Errors
- * that have ended are left out. They would excuse a release that breaks a site which works again.
+ * Returns the baseline: the window with the worst error rate that ends at `until`. The worst is used so that a fix is
+ * not blamed for a failure that began just before it. Errors that had already stopped are excluded, since they would
+ * excuse a release that breaks a recovered site.
  */
 export function answersBefore(periods: readonly TimedPeriod[], from: Millis, until: Millis): Tally {
   const within = talliesOf(periods.filter((period) => period.from >= from && period.until <= until));
@@ -79,8 +84,8 @@ export function answersVerdict(
 }
 
 /**
- * Whether requests of which the release has had only a part are a reason to wait for more. That part may be tiny, as
- * after a rush of visitors or a slow start. So the number of errors counts too, not only their share.
+ * Whether to wait for more responses, given requests that the new release has served only in part (`mixed`). Its part
+ * may be tiny, as after a rush of visitors or a slow start. So the number of errors counts too, not only the rate.
  */
 export function raisesDoubt(mixed: Tally, before: Tally | undefined): boolean {
   const usual = usualOf(before);
@@ -94,7 +99,8 @@ export function answersWell(periods: readonly Period[], before: Tally | undefine
 }
 
 function isWorse(stretch: readonly Tally[], before: Tally): boolean {
-  // A plain failure of a site that has worked needs no more proof. One without visitors is taken to have worked.
+  // If a working site now mostly fails, no statistical test is needed. A site without requests is assumed to have
+  // worked.
   if (usualOf(before) < CLEARLY && mostFail(stretch)) return true;
   const after = sumOf(stretch);
   if (Math.min(before.requests, after.requests) < LEAST_REQUESTS) return false;
@@ -112,7 +118,7 @@ function failsThroughout(stretch: readonly Tally[], share: number): boolean {
   return parts.every((part) => errorShare(sumOf(part)) >= share);
 }
 
-/** Returns the share of errors from which on a release may be at fault. */
+/** Returns the error rate from which a release may be at fault. */
 const alarmingAfter = (before: Tally | undefined): number => Math.min(MOST, usualOf(before) + CLEARLY);
 const usualOf = (before: Tally | undefined): number => (before?.requests ? errorShare(before) : 0);
 
@@ -124,5 +130,5 @@ function figuresOf(stretch: readonly Tally[]): string {
 const talliesOf = (periods: readonly Period[]): Tally[] =>
   periods.map(bothSides).filter(({ requests }) => requests > 0);
 const sumOf = (tallies: readonly Tally[]): Tally => tallies.reduce(addTallies, NO_REQUESTS);
-/** Returns each run of entries that includes the last one, the longest first. */
+/** Returns all non-empty suffixes of the list, the longest first. */
 const endsOf = <T>(all: readonly T[]): T[][] => all.map((_, from) => all.slice(from));

@@ -1,5 +1,5 @@
 import type { StackRevision } from '../../proto/types.js';
 
-/** Whether the leader has gone back by itself. A user's request has an id or an author. */
+/** Whether the leader has rolled back by itself. A rollback that a user has requested has a request id or an author. */
 export const isAutomaticRollback = ({ cause, request_id, author }: StackRevision): boolean =>
   cause === 'rolled_back' && request_id === '' && author === '';

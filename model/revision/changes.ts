@@ -3,7 +3,7 @@ import { withNetworkNames } from '../network/targets.js';
 import { serviceDifferences, type Difference } from '../words/differences.js';
 import { versionOf } from './version.js';
 
-/** Returns what a revision of a service has changed. Undefined: the revision before is not kept. */
+/** Returns what a revision of a service has changed, or undefined if the previous revision is no longer stored. */
 export function revisionDifferences(
   revision: ServiceRevision,
   history: readonly ServiceRevision[],

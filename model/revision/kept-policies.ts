@@ -1,4 +1,7 @@
-/** A rollback keeps the present policies of volumes and of the stack (version.ts). These are the warnings about that. */
+/**
+ * Warns that a rollback does not restore the volume and backup policies of the earlier revision, but keeps the current
+ * ones (see version.ts).
+ */
 import { sameMessage } from '../../proto/objects.js';
 import type { ServiceSpec, VolumePolicy } from '../../proto/types.js';
 import { namedVolumes } from '../volume/policy.js';
@@ -10,7 +13,7 @@ const KEYS: Record<Exclude<keyof VolumePolicy, 'source'>, string> = {
   shared_by_tasks: 'x-shared',
 };
 
-/** `wanted`: the services of the rollback's target. `present`: the services whose policies stay. */
+/** `target` are the services in the revision to roll back to, and `current` the services whose policies are kept. */
 export function keptPolicyWarnings(wanted: readonly ServiceSpec[], present: readonly ServiceSpec[]): string[] {
   const warnings = wanted.flatMap((earlier) => {
     const live = present.find(({ name }) => name === earlier.name);

@@ -2,7 +2,10 @@ import type { StackRevision } from '../../proto/types.js';
 import { isOneOffJob } from '../service/mode.js';
 import { isBehind } from './stack-history.js';
 
-/** Returns warnings. A revision has code without its migration if somebody had rolled back only that job. */
+/**
+ * Warns if a service in the revision is newer than the migration job that it depends on. That happens if somebody has
+ * rolled back only the job.
+ */
 export function missingMigrations({ number, services }: StackRevision, history: readonly StackRevision[]): string[] {
   return services.flatMap((spec) =>
     services

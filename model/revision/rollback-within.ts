@@ -1,3 +1,4 @@
+/** Validates `--rollback-within`: for how long after a deploy a failure of the release causes an automatic rollback. */
 import { millisToNanos, type Nanos } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';

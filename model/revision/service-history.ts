@@ -1,21 +1,27 @@
-/** Questions about the revisions of one service. Each list has the oldest first, and ends with the present version. */
+/**
+ * Queries on the revision history of one service. A history is sorted oldest first, and ends with the current version.
+ * A revision's outcome is `well` once it has run successfully, and `untried` until it has succeeded or failed.
+ */
 import type { ServiceRevision, TaskSpec } from '../../proto/types.js';
 import { isSameTask, isSameVersion } from './version.js';
 
 type History = readonly ServiceRevision[];
 
-/** Returns the last version that ran well. It may be the present one. */
+/** Returns the last revision that has run successfully, which may be the current one. */
 export const lastGood = (history: History): ServiceRevision | undefined =>
   history.findLast(({ outcome }) => outcome === 'well');
 
-/** Returns the last other version that ran well. If there is none, it is the last other one that has not failed. */
+/**
+ * Returns the last successful revision with another version than the current one. If there is none, returns the last
+ * such revision that has not failed.
+ */
 export function earlierVersion(history: History): ServiceRevision | undefined {
   const present = history.at(-1);
   const others = history.filter(({ spec }) => present && !isSameVersion(spec, present.spec));
   return lastGood(others) ?? others.findLast(({ outcome }) => outcome === 'untried');
 }
 
-/** Returns the revision that brought what the service's tasks should do now. Later ones changed only other settings. */
+/** Returns the revision that introduced the current task template. Later revisions changed only other settings. */
 export function lastTaskChange(history: History): ServiceRevision | undefined {
   const present = history.at(-1);
   if (!present) return undefined;
@@ -23,7 +29,7 @@ export function lastTaskChange(history: History): ServiceRevision | undefined {
   return history[before + 1];
 }
 
-/** Returns how tasks of this kind did when they were last tried. */
+/** Returns the outcome of the last revision that tried this task template. */
 export function outcomeOfTasks(history: History, template: TaskSpec): ServiceRevision['outcome'] {
   const tried = history.findLast(
     ({ outcome, spec }) => outcome !== 'untried' && isSameTask(spec.task_template, template),
@@ -31,7 +37,7 @@ export function outcomeOfTasks(history: History, template: TaskSpec): ServiceRev
   return tried?.outcome ?? 'untried';
 }
 
-/** The same, but looks behind rollbacks for the revision that brought these tasks before. */
+/** Like `findLastTaskChange`, but follows rollbacks back to the revision that first deployed the task template. */
 export function deployOf(history: History): ServiceRevision | undefined {
   const change = lastTaskChange(history);
   if (change?.cause !== 'rolled_back') return change;
@@ -41,15 +47,15 @@ export function deployOf(history: History): ServiceRevision | undefined {
   return deployOf(history.slice(0, at + 1)) ?? change;
 }
 
-/** Whether tasks like those of the present version have ever been tried. */
+/** Whether the current task template has ever been tried. */
 export function hasBeenTried(history: History): boolean {
   const present = history.at(-1);
   return present !== undefined && outcomeOfTasks(history, present.spec.task_template) !== 'untried';
 }
 
 /**
- * Whether rollbacks have taken the service behind the version that it had at the index `since`. A service that was
- * changed at that index may need this version, or a later one.
+ * Whether rollbacks have returned the service to an older version than it had at the raft index `since`. Another
+ * service that was changed at that index may need that version, or a later one.
  */
 export function hasGoneBack(history: History, since: number): boolean {
   const present = history.at(-1);

@@ -1,9 +1,15 @@
-/** Which files and variables a stack was deployed from. Others often mean that the wrong stack is the target. Pure. */
+/**
+ * Which stack files and variable sources a stack was deployed from. A deploy from different sources often means that
+ * the user is deploying to the wrong stack. Pure.
+ */
 import { limits } from '../../lib/limits.js';
 import type { DeploySources } from '../../proto/gen/swarm/v1/DeploySources.js';
 import type { StackRevision } from '../../proto/types.js';
 
-/** Returns those of `revision`. A rollback has those of its target, and another revision without files those before it. */
+/**
+ * Returns the sources of `revision`. A rollback inherits them from its target, and any other revision without sources
+ * from the previous revision.
+ */
 export function sourcesOf(history: readonly StackRevision[], revision = history.at(-1)): DeploySources | null {
   if (!revision || revision.sources) return revision?.sources ?? null;
   const earlier = history.filter(({ number }) => number < revision.number);
@@ -24,7 +30,8 @@ export const filesText = ({ files }: DeploySources): string => files.join(', ');
 export function changedSourceWarnings(stack: string, history: readonly StackRevision[], next: DeploySources): string[] {
   const last = sourcesOf(history);
   if (!last) return [];
-  // Stored variables belong to this very stack, and are meant to replace other sources.
+  // Switching to stored variables needs no warning: they belong to this very stack, and are meant to replace other
+  // sources.
   const isImport =
     next.variables.includes(STORED_SOURCE) &&
     next.variables.every((one) => one === STORED_SOURCE || last.variables.includes(one));

@@ -1,4 +1,8 @@
-/** Questions about the revisions of one stack. Each list has the oldest first. */
+/**
+ * Queries on the revision history of one stack, which is sorted oldest first. Each deploy, rollback or removal of the
+ * stack is a revision. A revision with the cause `found` records changes that were made outside of deploys. A `fault`
+ * is a failure that was noticed after the revision had succeeded.
+ */
 import type { ServiceSpec, StackRevision } from '../../proto/types.js';
 import { isSameTask, isSameVersion } from './version.js';
 
@@ -6,7 +10,7 @@ type History = readonly StackRevision[];
 
 export const isUnderWay = ({ state }: StackRevision): boolean => state === 'applying' || state === 'converging';
 
-/** Whether the services still are as this revision has made them. */
+/** Whether the services are still as this revision has left them. */
 export const concernsServices = ({ state, rollback_on_failure }: StackRevision): boolean =>
   state !== 'superseded' && !(state === 'failed' && rollback_on_failure);
 
@@ -15,8 +19,9 @@ export const needsProgress = ({ timeout, rollback_on_failure, cause }: StackRevi
   timeout === 0 && (rollback_on_failure || cause === 'rolled_back');
 
 /**
- * Whether quick checks can end the revision. With `--rollback-on-failure`, its end says whether the release stays. A step
- * that takes over a port needs the update before it to be over.
+ * Whether quick checks (health checks that run ahead of their interval) may finish the revision early. They may not
+ * with `--rollback-on-failure`, where the result decides whether the release stays, nor while steps are being applied:
+ * a step that takes over a port needs the previous update to be complete.
  */
 export const endsEarly = ({ state, rollback_on_failure }: StackRevision): boolean =>
   !rollback_on_failure && state !== 'applying';
@@ -27,7 +32,6 @@ export const hasFailed = ({ state, fault }: StackRevision): boolean => state ===
 export const lastGood = (history: History): StackRevision | undefined =>
   history.findLast(({ state, fault }) => state === 'succeeded' && !fault);
 
-/** Returns the word for its state, as users see it. */
 export const stateOf = ({ state, fault }: StackRevision): StackRevision['state'] | 'faulty' =>
   state === 'succeeded' && fault ? 'faulty' : state;
 
@@ -39,11 +43,14 @@ export const titleOf = ({ number, name }: Pick<StackRevision, 'number' | 'name'>
 export const lastRequested = (history: History): StackRevision | undefined =>
   history.findLast(({ request_id }) => request_id !== '');
 
-/** Returns the names of the services that the revision's steps have reached so far. Its end depends on these. */
+/**
+ * Returns the names of the services that the revision's steps have reached so far. The revision's result depends on
+ * these services.
+ */
 export const changedBy = ({ steps, steps_done }: StackRevision): string[] =>
   steps.slice(0, steps_done).flatMap(({ service, removes }) => (removes ? [] : [service]));
 
-/** Whether it records a removal of the stack that no rollback has undone. */
+/** Whether the revision records a removal of the stack that no rollback has undone. */
 export const isRemoval = ({ removal }: StackRevision): boolean => removal !== null && !removal.is_undone;
 
 export interface RevisionTable {
@@ -53,7 +60,7 @@ export interface RevisionTable {
 
 export interface UndoableRemoval {
   stack: string;
-  /** What its undo brings back. */
+  /** The services that undoing the removal brings back. */
   services: readonly ServiceSpec[];
   hoursLeft: number;
   isDeployedAgain: boolean;
@@ -77,37 +84,40 @@ export const deployedStacks = (table: RevisionTable): string[] =>
 export const sinceRemoval = (history: History): History =>
   history.slice(history.findLastIndex(isRemoval) + 1).filter(({ removal }) => !removal);
 
-/** Returns the removal that a return to the revision with this number undoes. */
+/** Returns the removal that a rollback to the revision with this number would undo. */
 export const removalAfter = (history: History, number: number): StackRevision | undefined =>
   number === 0 ? undefined : history.find((revision) => revision.number > number && isRemoval(revision));
 
 /**
- * Returns the revision that a rollback of the last one goes to. After a success, that is the last other good
- * version. Otherwise it is the last good one, or else the state before.
+ * Returns the default target of a rollback. If the last revision has succeeded, that is the last good revision with
+ * different services. Otherwise it is the last good revision, or else the previous one.
  */
 export function rollbackTarget(all: History): StackRevision | undefined {
   const history = sinceRemoval(all);
   const [present, earlier] = [history.at(-1), history.slice(0, -1)];
   if (present?.state !== 'succeeded') return lastGood(earlier) ?? earlier.at(-1);
-  // Nobody wants to return to the time before the stack by accident.
+  // Skip revisions without services, so that nobody removes the whole stack by accident.
   return lastGood(earlier.filter(({ services }) => services.length > 0 && !isSameStack(services, present.services)));
 }
 
-/** Returns the rollback by which the stack has last left the version of `revision`. Undefined: it left in another way. */
+/**
+ * Returns the rollback that last replaced the services of `revision`. Returns undefined if they were replaced in
+ * another way.
+ */
 export function undoingOf(revision: StackRevision, history: History): StackRevision | undefined {
   const last = history.findLastIndex(({ services }) => isSameStack(services, revision.services));
   const next = history.slice(last + 1).find(({ cause }) => cause !== 'found');
   return next?.cause === 'rolled_back' ? next : undefined;
 }
 
-/** Whether this version of a service of `target` has run well. A rollback need not run such a job again. */
+/** Whether this version of a service of `target` has run successfully. A rollback need not run such a job again. */
 export const hasProvedItself = (spec: ServiceSpec, target: StackRevision, history: History): boolean =>
   (target.cause === 'found' && !target.unproven.includes(spec.name)) ||
   history.some(({ state, services }) => state === 'succeeded' && hasVersion(services, spec));
 
 /**
- * Whether `dependency` has gone back to tasks from before the deploy that brought the tasks of `dependent`. With
- * `together`, that counts only if this deploy has changed the dependency too.
+ * Whether `dependency` was rolled back to a task template from before the deploy that introduced the task template of
+ * `dependent`. With `together`, that counts only if this deploy changed the dependency too.
  */
 export function isBehind(
   history: History,
@@ -128,7 +138,7 @@ export function isBehind(
 export const hasTasks = ({ services }: StackRevision, { name, task_template }: ServiceSpec): boolean =>
   services.some((spec) => spec.name === name && isSameTask(spec.task_template, task_template));
 
-/** Whether both have the same services in the same versions. */
+/** Whether both lists have the same services in the same versions. */
 export function isSameStack(a: readonly ServiceSpec[], b: readonly ServiceSpec[]): boolean {
   return a.length === b.length && a.every((spec) => hasVersion(b, spec));
 }

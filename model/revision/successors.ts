@@ -3,7 +3,10 @@ import { storedNetworks } from '../network/needs.js';
 import { mapTargets } from '../network/targets.js';
 import { mapSecrets, secretsOf } from '../route/secrets.js';
 
-/** Returns the specification with other networks, secrets and configs. Those without a successor stay. Pure. */
+/**
+ * Returns the specification with each reference to a network, secret or config replaced by that object's successor.
+ * References without a successor are unchanged. Pure.
+ */
 export function withSuccessors(
   spec: ServiceSpec,
   successorOf: (id: string) => { id: string; name: string } | undefined,
@@ -21,7 +24,7 @@ export function withSuccessors(
   return mapTargets(withSecrets, (id) => successorOf(id)?.id ?? id);
 }
 
-/** Returns the ids of the networks, secrets and configs that the specifications name. */
+/** Returns the ids of the networks, secrets and configs that the specifications refer to. */
 export const objectIdsOf = (specs: readonly ServiceSpec[]): Set<string> =>
   new Set(
     specs.flatMap((spec) => [

@@ -1,6 +1,6 @@
 /**
- * What belongs to a version of a service. The number of replicas, the login for the registry and the count of forced
- * restarts do not: they belong to the present, and a return to an earlier version keeps them.
+ * Defines which parts of a specification make up a version of a service. The number of replicas, the registry login and
+ * the count of forced restarts do not: a rollback keeps their current values.
  */
 import { sameMessage } from '../../proto/objects.js';
 import type { ServiceSpec, TaskSpec } from '../../proto/types.js';
@@ -8,7 +8,7 @@ import { isSameRegistry, loginFor } from '../image/registry-login.js';
 import { meaningOf } from '../task/meaning.js';
 import { withPoliciesOf } from '../volume/policy.js';
 
-/** Returns the specification without what is no part of its version. */
+/** Returns the specification without the fields that are not part of its version. */
 export function versionOf(spec: ServiceSpec): ServiceSpec {
   const mode = spec.mode.replicated ? { ...spec.mode, replicated: { replicas: 0 } } : spec.mode;
   return { ...spec, mode, task_template: unforced(spec.task_template) };
@@ -18,12 +18,15 @@ const unforced = (template: TaskSpec): TaskSpec => ({ ...meaningOf(template), fo
 
 export const isSameVersion = (a: ServiceSpec, b: ServiceSpec): boolean => sameMessage(versionOf(a), versionOf(b));
 
-/** Whether tasks of the two do the same. Versions that differ in labels or in their update settings do. */
+/**
+ * Whether two task templates are equivalent. Versions that differ only in labels or update settings have equivalent
+ * templates.
+ */
 export const isSameTask = (a: TaskSpec, b: TaskSpec): boolean => sameMessage(unforced(a), unforced(b));
 
 /**
- * Returns the version of `earlier` as the next specification of a service that has `live`. The policies of its volumes
- * stay too, so that a rollback does not end the backups.
+ * Returns the specification for rolling a service back from `live` to the version of `earlier`. The current volume
+ * policies are kept too, so that a rollback does not stop the backups.
  */
 export function restoredSpec(earlier: ServiceSpec, live: ServiceSpec): ServiceSpec {
   const { force_update } = live.task_template;
@@ -34,7 +37,10 @@ export function restoredSpec(earlier: ServiceSpec, live: ServiceSpec): ServiceSp
   };
 }
 
-/** Returns `earlier` with the present login, which may have changed since. For another registry, it keeps its own. */
+/**
+ * Returns `earlier` with the current registry login, which may have changed since. If its image is from another
+ * registry, it keeps its own login.
+ */
 export function withLoginOf({ container_spec: live }: TaskSpec, earlier: TaskSpec): TaskSpec {
   const { container_spec: container } = earlier;
   const fits = isSameRegistry(container.image, live.image) || loginFor(container.image, live) !== '';

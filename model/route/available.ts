@@ -4,8 +4,8 @@ import { knownFeatures } from '../features/features.js';
 import { ROUTES_LEVEL, type Feature } from '../features/table.js';
 
 /**
- * For clients. A manager of an older version would not refuse routes or their newer options, but drop them. Throws
- * FEATURE_UNAVAILABLE.
+ * Throws FEATURE_UNAVAILABLE if the cluster is too old for routes, or for one of their options. Clients must check
+ * this, since an older manager would silently drop what it does not know.
  */
 export function checkRoutesAvailable(cluster: Pick<Cluster, 'feature_level'>, routes: readonly Route[] = []): void {
   checkLevel(cluster, { name: 'routes', level: ROUTES_LEVEL });

@@ -1,19 +1,23 @@
-/** The calls to a node's proxy. model/volume/calls/calls.ts describes their transport. */
+/** Calls from a manager to a node about its reverse proxy. model/volume/calls/calls.ts describes their transport. */
 import type { Tally } from '../usage/requests.js';
 
 export interface RequestTotals extends Pick<Tally, 'requests' | 'errors'> {
-  /** Since swarmd started. Nodes before 0.17.0 leave it out. */
+  /** Counted since swarmd started. Nodes before 0.17.0 omit it. */
   disrupted?: DisruptionCounts;
 }
-/** As in the message Disruption. */
+/** Requests that arrived while a service had no task, as in the message Disruption (route.proto). */
 export interface DisruptionCounts {
+  /** Requests that waited for a task, and were then answered. */
   held: number;
   lost: number;
-  /** Nodes before 0.21.0 leave it out. */
+  /** Nodes before 0.21.0 omit it. */
   waiting?: number;
 }
 
 export interface RouteCalls {
-  /** The requests of the last 10 to 20 seconds, up to this moment, in the order of the ids. None without a proxy. */
+  /**
+   * Returns each service's request counts for the last 10 to 20 seconds, in the order of `serviceIds`. Returns no
+   * counts if the node has no proxy.
+   */
   'route-answers': { request: { serviceIds: string[] }; result: { counts: RequestTotals[] } };
 }

@@ -6,7 +6,7 @@ import { someOf } from '../../lib/some-of.js';
 import { isWildcard } from './hosts.js';
 
 export interface SitePem {
-  /** The chain, beginning with the site's own certificate, and then the key. It has nothing else. */
+  /** The chain, beginning with the site's own certificate, and then the key. Nothing else is included. */
   pem: string;
   chain: string;
   leaf: X509Certificate;
@@ -27,26 +27,29 @@ export interface PemFault {
     | 'other_host'
     | 'expired'
     | 'not_yet_valid';
-  /** A clause for people, such as "it has no private key: …". It quotes nothing of the key. */
+  /** A clause for users, such as "it has no private key: …". It never quotes the key. */
   why: string;
 }
 
 const BLOCK = /-----BEGIN ([A-Z0-9 ]+)-----((?:(?!-----)[^])*)-----END \1-----/g;
-/** OpenSSL refuses to serve with less. */
+/** OpenSSL refuses to serve with a shorter key. */
 const RSA_BITS_MIN = 2048;
 const CURVES = ['prime256v1', 'secp384r1', 'secp521r1'];
 
-/** Reading takes a millisecond, and the data of a stored secret never changes. */
+/** Cached, since parsing takes a millisecond, and the data of a stored secret never changes. */
 const known = new WeakMap<Uint8Array, SitePem | PemFault>();
 
-/** Takes certificates and one key in any order, with any line ends and with other text between them. */
+/** Accepts certificates and one key in any order, with any line ends and with other text between them. */
 export function readSitePem(data: Uint8Array): SitePem | PemFault {
   const result = known.get(data) ?? read(data);
   known.set(data, result);
   return result;
 }
 
-/** Also checks that browsers would accept it for the host now, if they trust its authority. */
+/**
+ * Like `readSitePem`, and also checks that browsers would accept the certificate for the host now, if they trust its
+ * authority.
+ */
 export function checkSitePem(data: Uint8Array, host: string, now: Millis): SitePem | PemFault {
   const site = readSitePem(data);
   if ('fault' in site) return site;
@@ -76,7 +79,7 @@ function namesText(certificate: X509Certificate): string {
 
 function read(data: Uint8Array): SitePem | PemFault {
   const decoded = decodeText(data);
-  // Only comments may be in another encoding. Joined files may have a byte-order mark in the middle.
+  // Only comments may be in another encoding. Concatenated files may have a byte-order mark in the middle.
   const text = 'text' in decoded ? decoded.text : Buffer.from(data).toString('latin1');
   const blocks = Array.from(text.matchAll(BLOCK), ([, label = '', body = '']) => ({ label, body }));
   const begun = text.split('-----BEGIN ').length - 1;
@@ -124,7 +127,7 @@ function isStrong({ asymmetricKeyType: type, asymmetricKeyDetails: details }: Ke
   return type === 'ec' && CURVES.includes(details?.namedCurve ?? '');
 }
 
-/** Returns the certificates that lead from this one towards a root, in that order. */
+/** Returns the certificates that lead from `certificate` towards a root, in that order. */
 function signersOf(certificate: X509Certificate, others: readonly X509Certificate[]): X509Certificate[] {
   const signer = others.find((other) => certificate.checkIssued(other));
   if (!signer) return [];

@@ -1,4 +1,7 @@
-/** The state of a route's certificate, from any source. Lists, alerts and metrics all show this. */
+/**
+ * Reports the state of a route's certificate, whether it comes from a user's secret or is issued for the cluster.
+ * Lists, alerts and metrics all show this report.
+ */
 import type { X509Certificate } from 'node:crypto';
 import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
 import type { CertificateReport } from '../../proto/gen/swarm/v1/CertificateReport.js';
@@ -8,7 +11,7 @@ import { readSitePem } from './certificate-pem.js';
 import { overdueAt, ownOverdueAt } from './certificate-times.js';
 import { acmeDirectoryOf, isStaging } from './settings.js';
 
-/** The part of a manager's store that tells about certificates. */
+/** The parts of a manager's store that a report needs. */
 export interface CertificateView {
   certificates: { byHost(host: string): SiteCertificate | undefined };
   issuers: { get(id: string): Issuer | undefined; values(): Iterable<Issuer> };
@@ -23,7 +26,7 @@ export function certificateReport(route: Route, view: CertificateView, now: Mill
   return route.tls === 'secret' ? ofSecret(route, view, now) : ofLeader(route, view, now);
 }
 
-/** Returns the `directory` of the issuer that should sign for a route with tls `acme` or `internal`. */
+/** Returns the ACME directory URL of the issuer that should sign for a route, or "" for the cluster's internal CA. */
 export const directoryFor = ({ tls }: Pick<Route, 'tls'>, cluster: Cluster | undefined): string =>
   tls === 'acme' ? acmeDirectoryOf(cluster) : '';
 
@@ -51,7 +54,7 @@ function ofSecret({ secret_id: id, secret_name: name }: Route, view: Certificate
 }
 
 function signerName(certificate: X509Certificate): string {
-  // Node.js gives no text for an empty name.
+  // Node.js returns undefined for an empty issuer name.
   const issuer = (certificate.issuer as string | undefined) ?? '';
   const [, name = ''] = /^O=(.*)$/m.exec(issuer) ?? /^CN=(.*)$/m.exec(issuer) ?? [];
   return name.replace(/\\(.)/g, '$1');

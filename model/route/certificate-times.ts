@@ -14,16 +14,18 @@ export const validityOf = ({ not_before, not_after }: IssuedCertificate): Validi
 
 export const lifetimeOf = ({ notBefore, notAfter }: Validity): Millis => notAfter - notBefore;
 
-/** As Let's Encrypt advises: with a third of the lifetime left, or half of a short one. */
+/** Renews as Let's Encrypt advises: when a third of the lifetime is left, or half for a short-lived certificate. */
 export function renewalByLifetime(validity: Validity): Millis {
   const lifetime = lifetimeOf(validity);
   return validity.notAfter - Math.round(lifetime / (lifetime < 10 * DAY ? 2 : 3));
 }
 
-/** Leaves the leader time for several attempts: 3 days of 90, or 5 hours of 160. */
+/** Leaves the leader time for several attempts: 3 days for a lifetime of 90 days, or 5 hours for one of 160 hours. */
 export const overdueAt = (issued: IssuedCertificate): Millis =>
   parseTime(issued.renew_at) + lifetimeOf(validityOf(issued)) / 30;
 
-/** For a user's own certificate. It is later than the time at which tools renew them. */
+/**
+ * For a certificate that the user provides. The result is later than the time at which common tools renew certificates.
+ */
 export const ownOverdueAt = (validity: Validity): Millis =>
   validity.notAfter - Math.min(lifetimeOf(validity) / 5, 21 * DAY);

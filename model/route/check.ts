@@ -1,6 +1,7 @@
 /**
- * What a route may contain. Its texts go into the configuration of proxies, so each has a small alphabet: no space,
- * quote, backslash, `%`, `$`, `#` or `;`. Managers check every route that is written, and agents each one they get.
+ * Validates routes. A route's values go into the configuration of proxies, so each allows only a few characters: no
+ * space, quote, backslash, `%`, `$`, `#` or `;`. Managers validate every route that is written, and agents every route
+ * that they receive. Each `find…Problem` function returns why a value is invalid, or undefined.
  */
 import { formatBlock, parseAddress, parseBlock } from '../../lib/ip.js';
 import { limits } from '../../lib/limits.js';
@@ -15,14 +16,13 @@ const LABEL = /^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/;
 const PATH_LENGTH_MAX = 255;
 /** The unreserved characters of RFC 3986. */
 const SEGMENT = /^[\w.~-]+$/;
-/** The proxy answers these itself. */
+/** The proxy answers these paths itself. */
 const RESERVED_PATH = /^\/\.well-known\/(acme-challenge|swarm-ts)(\/|$)/;
 
 export const PROTOCOLS = ['http', 'h2c'] as const satisfies readonly Route['protocol'][];
-/** The values of `tls` that users write. `certificate` stands for `secret`. */
+/** The values of `tls` that users can write. For the mode `secret`, they set the option `certificate` instead. */
 export const TLS_WORDS = ['acme', 'internal', 'none'] as const satisfies readonly Route['tls'][];
 
-/** Each of these returns why the value is refused, or undefined. */
 export function hostProblem(host: string): string | undefined {
   if (host === '') return 'the host name is missing';
   if (host.length > HOST_LENGTH_MAX) return `a host name has at most ${HOST_LENGTH_MAX} characters`;
@@ -50,12 +50,12 @@ function pathProblem(path: string): string | undefined {
 export interface RedirectTarget {
   scheme: string;
   host: string;
-  /** Undefined: that of the scheme. */
+  /** Undefined for the scheme's default port. */
   port: number | undefined;
   path: string;
 }
 
-/** Only splits the URL. Undefined: it is not one of HTTP or HTTPS. */
+/** Splits the URL without validating its parts. Returns undefined unless it is an HTTP or HTTPS URL. */
 export function redirectTarget(redirect: string): RedirectTarget | undefined {
   const [, scheme, host = '', port, path = ''] = /^(https?):\/\/([^:/]*)(?::(\d+))?(\/.*)?$/s.exec(redirect) ?? [];
   return scheme === undefined ? undefined : { scheme, host, port: port === undefined ? undefined : Number(port), path };
@@ -71,7 +71,7 @@ function redirectProblem(redirect: string): string | undefined {
 export const portProblem = (port: number): string | undefined =>
   port >= 1 && port <= PORT_MAX ? undefined : `${port} is not a port from 1 to ${PORT_MAX}`;
 
-/** Checks a route by itself. Its port must be known by now. */
+/** Validates a route on its own, without comparing it to others. Its port must already be filled in. */
 export function routeProblem(route: Route): string | undefined {
   const { host, path } = route;
   return hostProblem(host) ?? pathProblem(path) ?? targetProblem(route) ?? tlsProblem(route) ?? rulesProblem(route);
@@ -79,7 +79,7 @@ export function routeProblem(route: Route): string | undefined {
 
 const SECOND = 1e9;
 
-/** `timeout`: in nanoseconds. */
+/** `timeout` is in nanoseconds. */
 export const timeoutProblem = (timeout: number): string | undefined =>
   timeout >= SECOND && timeout % SECOND === 0 && timeout <= limits.route_timeout_ms_max * 1e6
     ? undefined
@@ -94,7 +94,7 @@ function targetProblem({ port, protocol, redirect, idle_timeout: timeout }: Rout
 }
 
 function tlsProblem({ host, tls, secret_id, secret_name }: Route): string | undefined {
-  // Clients name no address in their handshake, so the proxy could not choose its certificate.
+  // Clients send no IP address in the TLS handshake (SNI), so the proxy could not choose the certificate.
   if (tls !== 'none' && parseAddress(host)) return 'an address cannot have HTTPS: use a name, or set "tls" to none';
   if (tls === 'secret') return secret_name === '' ? 'the secret with its certificate is missing' : undefined;
   if (!TLS_WORDS.includes(tls)) return `"tls" is one of ${TLS_WORDS.join(', ')}`;

@@ -1,18 +1,24 @@
-/** How long a task that is to stop may work on the requests that it has. Pure. */
+/**
+ * The drain timeout: how long a task that is about to be stopped may finish the requests that the proxy has already
+ * sent to it. Pure.
+ */
 import { nanosToMillis, type Millis, type Nanos } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { ServiceSpec, Task } from '../../proto/types.js';
 import { graceOf } from '../service/defaults.js';
 
-/** A longer grace period says that requests may take longer. */
+/** A long stop grace period suggests that requests may take long, so it extends the drain timeout. */
 const drainFor = (grace: Millis): Millis => Math.max(limits.route_drain_ms, grace);
 
 export const drainOf = ({ task_template }: ServiceSpec): Millis => drainFor(graceOf([task_template]));
 
-/** Reads the field `drain` of a message. Versions before 0.17.0 leave it out. */
+/** Reads the drain timeout from a message. Versions before 0.17.0 omit the field, which gives the default. */
 export const drainIn = ({ drain }: { drain: Nanos }): Millis => drainFor(nanosToMillis(drain));
 
-/** Returns the longest grace period of these tasks, with the time that it adds to their drain. */
+/**
+ * Returns the longest time that one of these tasks may need to stop: its grace period, plus the time by which that
+ * extends the default drain timeout.
+ */
 export function stopTimeOf(tasks: readonly Task[]): Millis {
   const times = tasks.map(({ spec, stop_grace_period: own, route_ports }) => {
     const grace = own === undefined ? graceOf([spec]) : nanosToMillis(own);

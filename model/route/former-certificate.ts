@@ -1,4 +1,7 @@
-/** The user's own certificate that a host has just given up. It serves until the leader has another. */
+/**
+ * Finds the user-provided certificate that a route's host used before its last change. Proxies keep serving it until
+ * the leader has obtained a new certificate.
+ */
 import type { Secret, Service } from '../../proto/types.js';
 import { readSitePem, type SitePem } from './certificate-pem.js';
 
@@ -13,7 +16,10 @@ export function siteInSecret(secretId: string, { secrets }: Pick<View, 'secrets'
   return site && 'pem' in site ? site : undefined;
 }
 
-/** It is known only until the service's next change. So the leader copies it into the host's record. */
+/**
+ * The former certificate can only be found until the service's next change, so the leader copies it into the host's
+ * record.
+ */
 export function formerSite(host: string, view: View): SitePem | undefined {
   const routes = [...view.services.byRouteHost(host)].flatMap(({ previous_spec }) => previous_spec?.routes ?? []);
   const former = routes.find((route) => route.host === host && route.tls === 'secret');

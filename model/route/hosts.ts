@@ -1,31 +1,34 @@
-/** The host names of routes, and the route that a request gets. */
+/** The host names of routes, and the matching of a request to a route. */
 import type { Route, Service } from '../../proto/types.js';
 
 export const isWildcard = (host: string): boolean => host.startsWith('*.');
 
-/** Returns the wildcard that stands for this host: "*.example.com" for "shop.example.com". */
+/** Returns the wildcard that matches this host: "*.example.com" for "shop.example.com". */
 export const wildcardOf = (host: string): string => host.replace(/^[^.]*/, '*');
 
-/** Whether both get requests for a common name. */
+/** Whether some host name matches both `a` and `b`. */
 export const hostsOverlap = (a: string, b: string): boolean => a === b || a === wildcardOf(b) || b === wildcardOf(a);
 
-/** Single labels, and the endings that are kept for private networks. */
+/** Single labels, and the suffixes that are reserved for private networks. */
 const PRIVATE = /^[^.]*$|\.(internal|local|localhost|home\.arpa|lan|home|corp)$/;
 
 /** Whether no public authority signs a certificate for the host. */
 export const isPrivateHost = (host: string): boolean => PRIVATE.test(host);
 
-/** Returns "shop.example.com/api". No two routes of a cluster have the same. */
+/** Returns "shop.example.com/api". The key is unique within a cluster. */
 export const routeKey = ({ host, path }: Pick<Route, 'host' | 'path'>): string => host + path;
 
 /** Returns what visitors type: "https://shop.example.com/api". */
 export const routeUrl = (route: Route): string => `${route.tls === 'none' ? 'http' : 'https'}://${routeKey(route)}`;
 
-/** Returns the routes that the proxies have. Those of the specification may still wait for their release. */
+/**
+ * Returns the routes that the proxies currently serve. While a deploy is in progress, these may still be the former
+ * routes.
+ */
 export const servedRoutes = ({ spec, former_routes: former }: Service): Route[] =>
   (former?.are_served ? former : spec).routes;
 
-/** Returns the hosts of the service's present and previous specification, and of its former routes. */
+/** Returns the hosts of the service's current and previous specification, and of its former routes. */
 export const claimedHosts = ({ spec, previous_spec: previous, former_routes: former }: Service): string[] => [
   ...new Set([...spec.routes, ...(previous?.routes ?? []), ...(former?.routes ?? [])].map(({ host }) => host)),
 ];
@@ -33,8 +36,8 @@ export const claimedHosts = ({ spec, previous_spec: previous, former_routes: for
 const PRECEDENCE: readonly Route['tls'][] = ['secret', 'acme', 'internal', 'none'];
 
 /**
- * Returns the routes that are served for the host. The first one decides on its certificate. They disagree only while
- * users change that, one service after the other.
+ * Returns the routes that are served for the host. The first one determines the host's certificate. They only disagree
+ * about TLS while users change that setting one service at a time.
  */
 export const routesAt = (host: string, services: { byRouteHost(host: string): Iterable<Service> }): Route[] =>
   [...services.byRouteHost(host)]
@@ -46,7 +49,7 @@ const byPrecedence = (a: Route, b: Route): number =>
 
 /**
  * Returns the route with the longest path that matches. A wildcard counts only for hosts without routes of their own.
- * `routesOf`: returns those of one host, or of one wildcard.
+ * `getHostRoutes` returns the routes of one host or wildcard.
  */
 export function routeFor(host: string, path: string, routesOf: (host: string) => readonly Route[]): Route | undefined {
   const own = routesOf(host);

@@ -1,4 +1,4 @@
-/** Finds redirects that never end. Pure. */
+/** Finds redirect loops among routes. Pure. */
 import type { Route } from '../../proto/types.js';
 import { redirectTarget } from './check.js';
 import { routeFor, routeKey } from './hosts.js';
@@ -6,7 +6,9 @@ import { routeFor, routeKey } from './hosts.js';
 /** Browsers give up after 20. */
 const REDIRECTS_MAX = 20;
 
-/** Follows the redirect, and says so if it comes to no end. `routesOf`: returns all routes of a host. */
+/**
+ * Follows the route's redirect, and describes the loop if there is one. `getHostRoutes` returns all routes of a host.
+ */
 export function loopProblem(start: Route, routesOf: (host: string) => readonly Route[]): string | undefined {
   const chain: Route[] = [];
   let path = start.path;

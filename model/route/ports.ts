@@ -1,12 +1,12 @@
-/** The ports of the proxies, and those at which they reach a service's tasks. */
+/** The ports on which the reverse proxies listen, and the ports at which they reach a service's tasks. */
 import type { PortConfig, Route, ServiceSpec, Task } from '../../proto/types.js';
 
 type Routed = Pick<ServiceSpec, 'routes'>;
 
-/** Where each proxy listens, with TCP. */
+/** The TCP ports on which each proxy listens. */
 export const LISTEN_PORTS = { http: 80, https: 443 } as const;
 
-/** No service may publish these while there are routes. UDP is for HTTP/3. */
+/** No service may publish these ports while there are routes. UDP is for HTTP/3. */
 export const PROXY_PORTS: readonly string[] = ['tcp/80', 'tcp/443', 'udp/443'];
 
 export const isProxyPort = ({ protocol, published_port }: PortConfig): boolean =>
@@ -22,8 +22,9 @@ export const routePortsOf = ({ routes }: Routed): number[] =>
   [...new Set(routes.filter(leadsToTasks).map(({ port }) => port))].sort((a, b) => a - b);
 
 /**
- * Returns the task's port if its service has moved its only routed port since. The task is then replaced, and gets its
- * requests at the old port until then. With several ports, nothing tells which one has become which.
+ * Returns the task's routed port if the service has changed its only routed port since the task was created. The task
+ * is then replaced, and gets its requests at the old port until then. With several ports, it is unknown which old port
+ * corresponds to which new one.
  */
 export function formerPort({ route_ports: had }: Pick<Task, 'route_ports'>, spec: Routed): number | undefined {
   const has = had.length === 1 ? routePortsOf(spec) : [];

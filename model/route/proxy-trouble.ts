@@ -1,19 +1,22 @@
-/** What is wrong with a node's proxy, by its own report. */
+/** Derives what is wrong with a node's reverse proxy from the status that the node reports. */
 import type { ProxyStatus } from '../../proto/gen/swarm/v1/ProxyStatus.js';
 import type { Node } from '../../proto/types.js';
 
 export interface ProxyTrouble {
-  /** `outdated`: it serves, but not all changes are in force. `blocked`: it serves, but visitors are refused. */
+  /**
+   * `outdated`: the proxy serves, but has not applied all changes. `blocked`: it serves, but visitors cannot connect to
+   * it.
+   */
   kind: 'failed' | 'outdated' | 'blocked';
-  /** Continues "its proxy". */
+  /** A phrase that continues "its proxy". */
   what: string;
-  /** It may quote the proxy or the engine. */
+  /** The reason, which may quote the proxy or the engine. */
   why: string;
 }
 
 export const BLOCKED = 'is closed to visitors';
 
-/** A node that is down has none, since its report is old. */
+/** A node that is down has no problem, since its report is outdated. */
 export const proxyTrouble = ({ description, status }: Node): ProxyTrouble | undefined =>
   description?.proxy && status.state !== 'down' ? reportedTrouble(description.proxy) : undefined;
 

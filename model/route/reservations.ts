@@ -16,7 +16,10 @@ export const listReservations = (revisions: RevisionTable): RouteReservation[] =
     services.flatMap(({ routes }) => routes).map((route) => ({ ...removal, route })),
   );
 
-/** Leaves out the reservations of own stacks, and others for the same routes: each stack may come back. */
+/**
+ * Returns the reservations that block the caller. Excludes those of the caller's own stacks, and other reservations for
+ * the same routes, since each of these stacks may come back.
+ */
 export function listForeignReservations(
   revisions: RevisionTable,
   isOwn: (stack: string) => boolean,
@@ -26,12 +29,12 @@ export function listForeignReservations(
   return all.filter(({ route }) => !own.has(routeKey(route)));
 }
 
-/** Returns ROUTE_RESERVED. `host`: that of the refused route. */
+/** Returns the error ROUTE_RESERVED. `host` is the host of the rejected route. */
 export function refuseReserved(
   { route, stack, hoursLeft, isDeployedAgain }: RouteReservation,
   host: string,
 ): SwarmError {
-  // A purge would also remove what runs under that name now.
+  // If the stack was deployed again, a purge would also remove what runs under that name now.
   const purge = isDeployedAgain ? '' : `, or end the reservation by "swarm stack rm --purge ${shellQuote(stack)}"`;
   const remedy = `${howToShare('host', host)}${purge}`;
   return swarmError('ROUTE_RESERVED', { route: routeKey(route), stack, time: counted(hoursLeft, 'hour'), remedy });

@@ -1,14 +1,14 @@
-/** The rules of routes: whom they keep out, and which paths their tasks get. Pure. */
+/** The rules of a route: access control (`allow`, `users`), the rate limit, and the stripping of its path. Pure. */
 import type { RateLimit } from '../../proto/gen/swarm/v1/RateLimit.js';
 import type { Route } from '../../proto/types.js';
 
-/** Whether the route is closed to strangers. */
+/** Whether the route only admits certain networks or users. */
 export const isPrivate = ({ allow, users }: Route): boolean => allow.length > 0 || users !== null;
 
-/** Whether the route refuses some requests. */
+/** Whether the route rejects some requests, by access control or by a rate limit. */
 export const isGuarded = (route: Route): boolean => isPrivate(route) || route.rate !== null;
 
-/** Whether a proxy that knows no rules would serve the route wrongly. */
+/** Whether an older proxy without support for rules would serve the route wrongly. */
 export const hasRules = (route: Route): boolean => isGuarded(route) || route.strip_path;
 
 /** Returns the path below which the tasks get the route's requests. */
@@ -16,7 +16,7 @@ export const pathAtTasks = ({ path, strip_path }: Route): string => (strip_path 
 
 export const RATE_UNITS = { s: 1, m: 60, h: 3_600 } as const;
 
-/** Reads "100/s", "100/min" or "100r/m". Undefined: it is no such text. */
+/** Parses "100/s", "100/min" or "100r/m". Returns undefined for other text. */
 export function parseRate(text: string): RateLimit | undefined {
   const [, requests, unit = ''] =
     /^(\d+)\s*r?\s*\/\s*(s|sec|second|m|min|minute|h|hour)$/.exec(text.trim().toLowerCase()) ?? [];
@@ -27,7 +27,7 @@ export function parseRate(text: string): RateLimit | undefined {
 export const formatRate = ({ requests, seconds }: RateLimit): string =>
   `${requests}/${Object.entries(RATE_UNITS).find(([, length]) => length === seconds)?.[0] ?? `${seconds}s`}`;
 
-/** Returns the rules as options of the short form. */
+/** Returns the rules as options of a route's short form, such as "rate=10/s". */
 export const rulesInWords = ({ allow, users, rate, strip_path, retry, hold_off }: Route): string[] => [
   ...(allow.length > 0 ? [`allow=${allow.join(',')}`] : []),
   ...(users ? [`users=${users.secret_name}`] : []),

@@ -4,7 +4,7 @@ import type { Route, SecretReference, ServiceSpec } from '../../proto/types.js';
 export type SecretName = Pick<SecretReference, 'secret_id' | 'secret_name'>;
 type Change = (secret: SecretName) => Partial<SecretName>;
 
-/** A task has only the template. */
+/** A service's spec, or just the template of a task, which has no routes. */
 export type SecretUser = Pick<ServiceSpec, 'task_template'> & Partial<Pick<ServiceSpec, 'routes'>>;
 
 export const hasOwnCertificate = ({ tls }: Route): boolean => tls === 'secret';
@@ -14,7 +14,7 @@ export const secretsOfRoute = (route: Route): SecretName[] => [
   ...(route.users ? [route.users] : []),
 ];
 
-/** Returns the very objects of the specification. */
+/** Returns the specification's own reference objects, not copies. */
 export const secretsOf = ({ task_template: { container_spec }, routes = [] }: SecretUser): readonly SecretName[] =>
   routes.length + container_spec.variables.length === 0
     ? container_spec.secrets
@@ -27,7 +27,7 @@ export const mapRouteSecrets = (route: Route, change: Change): Route => ({
   users: route.users && { ...route.users, ...change(route.users) },
 });
 
-/** The same for a whole specification. */
+/** Returns the specification with other names or ids for all its secrets. */
 export function mapSecrets(spec: ServiceSpec, change: Change): ServiceSpec {
   const { container_spec: container } = spec.task_template;
   const changed = <Reference extends SecretName>(ref: Reference): Reference => ({ ...ref, ...change(ref) });

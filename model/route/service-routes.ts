@@ -1,4 +1,7 @@
-/** The routes of one service: how they are completed, and what makes them valid. Pure. */
+/**
+ * Normalizes and validates the routes of one service. Routes come from `ServiceSpec.routes` and from the route label.
+ * Pure.
+ */
 import { groupBy } from '../../lib/group-by.js';
 import type { Route, ServiceSpec } from '../../proto/types.js';
 import { ROUTE_LABEL } from '../labels.js';
@@ -10,8 +13,8 @@ import { mapRouteSecrets, secretsOfRoute, type SecretName } from './secrets.js';
 import { formatRoute, parseRoutes } from './syntax.js';
 
 /**
- * Returns the specification with all its routes. Managers store nothing else, and clients do the same to compare with
- * that. A second call changes nothing. Throws INVALID_ROUTE for the label.
+ * Returns the specification with normalized routes, including those of the label. Managers only store this form, and
+ * clients apply it before they compare with a stored spec. Idempotent. Throws INVALID_ROUTE for an invalid label.
  */
 export function withAllRoutes(spec: ServiceSpec): ServiceSpec {
   const label = spec.labels[ROUTE_LABEL];
@@ -20,14 +23,14 @@ export function withAllRoutes(spec: ServiceSpec): ServiceSpec {
 }
 
 /**
- * Replaces the routes of the label by what it says now, fills in ports, and sorts. `targets`: the ports at which the
- * tasks are known to listen. Throws INVALID_ROUTE for the label.
+ * Replaces the routes from the label with those in its current value, fills in ports, and sorts. `targetPorts` are the
+ * ports at which the tasks are known to listen. Throws INVALID_ROUTE for an invalid label.
  */
 export function allRoutes(routes: readonly Route[], label: string | undefined, targets: readonly number[]): Route[] {
   const former = routes.filter(({ from_label }) => from_label);
   const ofLabel = parseRoutes(label ?? '').map((route) => ({ ...withSecretsOf(former, route), from_label: true }));
   const all = withOnlyPort([...routes.filter(({ from_label }) => !from_label), ...ofLabel], targets);
-  // A file for both Docker and us may have a route twice.
+  // A stack file that is written for both Docker and swarm-ts may have a route twice.
   const alike = groupBy(all, (route) =>
     formatRoute(mapRouteSecrets(route, (secret) => ({ secret_name: secretBase(secret) }))),
   );
@@ -37,7 +40,10 @@ export function allRoutes(routes: readonly Route[], label: string | undefined, t
 export const byHostAndPath = (a: Route, b: Route): number =>
   a.host === b.host ? Number(a.path > b.path) - Number(a.path < b.path) : a.host < b.host ? -1 : 1;
 
-/** A label has only the name of a secret. A deploy has chosen its version, and the managers have looked up its id. */
+/**
+ * Copies secret references from the label's previous routes. The label has only a secret's name, while a deploy has
+ * chosen its version, and the managers have looked up its id.
+ */
 function withSecretsOf(former: readonly Route[], route: Route): Route {
   const known = former.filter(({ host }) => host === route.host).flatMap(secretsOfRoute);
   return mapRouteSecrets(route, ({ secret_name: name }) => {
@@ -46,7 +52,9 @@ function withSecretsOf(former: readonly Route[], route: Route): Route {
   });
 }
 
-/** Gives routes without a port the only one that they or `others` name. If there are several, it stays 0. */
+/**
+ * Fills in missing ports, if the routes and `otherPorts` together name exactly one port. Otherwise the port stays 0.
+ */
 export function withOnlyPort(routes: readonly Route[], others: readonly number[]): Route[] {
   const [port = 0, second] = new Set([...routes.map((route) => route.port), ...others].filter((one) => one !== 0));
   return routes.map((route) => (lacksPort(route) && second === undefined ? { ...route, port } : route));
@@ -54,7 +62,10 @@ export function withOnlyPort(routes: readonly Route[], others: readonly number[]
 
 const lacksPort = (route: Route): boolean => leadsToTasks(route) && route.port === 0;
 
-/** Whether both want the same certificate. The versions of a secret count as one, since they follow each other. */
+/**
+ * Whether two routes ask for the same certificate. All versions of a secret count as the same, since one replaces the
+ * other.
+ */
 export const isSameTls = (a: Route, b: Route): boolean => a.tls === b.tls && secretBase(a) === secretBase(b);
 
 export const secretBase = ({ secret_name }: SecretName): string => secret_name.replace(/\.v\d+$/, '');
@@ -67,14 +78,14 @@ export interface RouteFault {
   why: string;
 }
 
-/** What routes need to know about their service. */
+/** What the validation of routes needs to know about their service. */
 export interface RoutedBy {
   isJob: boolean;
-  /** "host" or "none", if the tasks are in that network of their node. */
+  /** "host" or "none" if the tasks use that network of the engine, where proxies cannot reach them. */
   meshless: string | undefined;
 }
 
-/** Returns the first route that the service cannot have, in words that fit both a stack file and flags. */
+/** Returns the first route that the service cannot have, with a reason that suits both stack files and flags. */
 export function routeFault(routes: readonly Route[], service: RoutedBy): RouteFault | undefined {
   const keys = new Set<string>();
   const firstAt = new Map<string, Route>();
@@ -101,14 +112,14 @@ function serviceProblem(route: Route, { isJob, meshless }: RoutedBy): string | u
     : undefined;
 }
 
-/** `where`: the owner of `other`, for the message. */
+/** `where` names the owner of `other`, for the message. */
 export const tlsDisagreement = (route: Route, other: Route, where: string): string | undefined =>
   isSameTls(route, other) ? undefined : disagreement(other, where);
 
 const disagreement = (other: Route, where: string): string =>
   `${other.host} has ${tlsInWords(other)} in ${where}, and a host has one certificate: write the same in both`;
 
-/** Returns `labels` with the route label as the specification has it, since its routes must match that. */
+/** Returns `labels` with the route label of `spec`, since the spec's routes must match that label. */
 export function withRouteLabelOf(spec: ServiceSpec, labels: Record<string, string>): Record<string, string> {
   const { [ROUTE_LABEL]: _, ...others } = labels;
   const own = spec.labels[ROUTE_LABEL];

@@ -5,7 +5,7 @@ import { ROUTES_LEVEL } from '../features/table.js';
 /** A branch with long-term support. */
 export const PROXY_IMAGE = 'haproxy:3.2';
 export const ACME_DIRECTORY = 'https://acme-v02.api.letsencrypt.org/directory';
-/** A node with this label set to "false" runs no proxy, and gets no keys of sites. */
+/** A node with this label set to "false" runs no proxy, and gets no private keys of certificates. */
 export const PROXY_LABEL = 'swarm-ts.proxy';
 /** Every proxy answers 200 here, for any host name, over HTTP and HTTPS. */
 export const HEALTH_PATH = '/.well-known/swarm-ts/health';
@@ -15,11 +15,14 @@ export const proxyImageOf = (cluster: Cluster | undefined): string => cluster?.s
 export const acmeDirectoryOf = (cluster: Cluster | undefined): string =>
   cluster?.spec.acme?.directory || ACME_DIRECTORY;
 
-/** Whether it is an authority's area for trials. No browser trusts its certificates, so they replace no others. */
+/**
+ * Whether this is an ACME authority's staging environment. No browser trusts its certificates, so they never replace
+ * other certificates.
+ */
 export const isStaging = (directory: string): boolean =>
   /^https:\/\/[^/]*(staging|\.test-api\.pki\.goog)/i.test(directory);
 
-/** Returns the account at the authority that is set now. */
+/** Returns the account at the currently configured ACME authority. */
 export const acmeAccountOf = (cluster: Cluster | undefined, issuers: Iterable<Issuer>): Issuer | undefined =>
   [...issuers].find(({ directory }) => directory === acmeDirectoryOf(cluster));
 

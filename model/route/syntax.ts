@@ -1,6 +1,7 @@
 /**
- * Routes as users write them. Stack files, flags and the label share one short form:
- * `HOST[:PORT][/PATH][,KEY=VALUE…]`, with the keys of the long form.
+ * Parses and formats routes as users write them. Stack files have a long form with one key for each option. Stack
+ * files, flags and the route label share one short form: `HOST[:PORT][/PATH][,KEY=VALUE…]`, with the keys of the long
+ * form.
  */
 import { domainToASCII } from 'node:url';
 import { cut } from '../../lib/cut.js';
@@ -14,7 +15,7 @@ import { portProblem, PROTOCOLS, RATE_FORM, redirectTarget, routeProblem, timeou
 import { isPrivateHost } from './hosts.js';
 import { parseRate, rulesInWords } from './rules.js';
 
-/** The long form. `host` may also have the port and the path in it. */
+/** The long form. `host` may also include the port and the path. */
 export interface WrittenRoute {
   host: string;
   path?: string;
@@ -25,7 +26,7 @@ export interface WrittenRoute {
   tls?: string;
   timeout?: string;
   log?: string | boolean;
-  /** Each may have several networks, with commas or spaces between them. */
+  /** Each entry may have several networks, separated by commas or spaces. */
   allow?: string[];
   users?: string;
   rate?: string;
@@ -34,7 +35,10 @@ export interface WrittenRoute {
   hold?: string | boolean;
 }
 
-/** An empty one is refused. It may come from a variable that is not set, and would leave the route open. */
+/**
+ * The options that restrict access. An empty value is rejected: it may come from an unset variable, and would leave the
+ * route open.
+ */
 export const GUARD_KEYS = ['allow', 'users', 'rate'];
 const FLAG_KEYS = ['log', 'strip', 'retry', 'hold'] as const;
 const KEYS = [
@@ -50,17 +54,17 @@ const KEYS = [
   ...FLAG_KEYS,
 ];
 export const emptyGuard = (key: string): string => `"${key}" is empty: give it a value, or leave it out`;
-/** As in stack files. */
+/** The same spellings of booleans as in stack files. */
 const [YES, NO] = [/^(true|y|yes|on)$/i, /^(false|n|no|off)$/i];
 const SHOWN_BYTES_MAX = 300;
 
 export const invalidRoute = (route: string, why: string): SwarmError =>
   swarmError('INVALID_ROUTE', { route: cut(route, SHOWN_BYTES_MAX), why });
 
-/** Reads the short form. A port that is left out is 0. Throws INVALID_ROUTE. */
+/** Parses the short form. An omitted port is 0. Throws INVALID_ROUTE. */
 export const parseRoute = (text: string): Route => routeOf(splitRoute(text), text);
 
-/** Reads several routes with white space between them. Throws INVALID_ROUTE. */
+/** Parses several routes that are separated by white space. Throws INVALID_ROUTE. */
 export const parseRoutes = (text: string): Route[] =>
   text
     .split(',')
@@ -102,7 +106,7 @@ const whyNoOption = (part: string): string =>
 /** The port may also follow the path. */
 const ADDRESS = /^(?:(?<scheme>https?):\/\/)?(?<host>[^:/]*)(?::(?<port>\d+))?(?<path>\/[^:]*)?(?::(?<late>\d+))?$/i;
 
-/** Returns the route in its one normal form. A port that is left out is 0. Throws INVALID_ROUTE. */
+/** Validates the long form, and returns the route in its canonical form. An omitted port is 0. Throws INVALID_ROUTE. */
 export function routeOf(written: WrittenRoute, shown = written.host): Route {
   const refuse = (why: string): never => {
     throw invalidRoute(shown, why);
@@ -160,7 +164,7 @@ function usualTls(host: string, certificate: string): Route['tls'] {
   return isPrivateHost(host) ? 'internal' : 'acme';
 }
 
-/** An address stands for a network with only that one. */
+/** A bare address stands for the network that contains only that address. */
 function normalNetworks(written: readonly string[], refuse: (why: string) => never): string[] {
   const words = written.flatMap((text) => text.split(/[\s,]+/)).filter(Boolean);
   const networks = words.map((word) => {
@@ -178,13 +182,16 @@ function normalNetworks(written: readonly string[], refuse: (why: string) => nev
   return networks.length > 0 ? [...new Set(networks)] : refuse(emptyGuard('allow'));
 }
 
-/** Converts only international names, since the conversion also decodes `%` and drops invisible characters. */
+/**
+ * Only international names are converted to Punycode, since the conversion also decodes `%` and drops invisible
+ * characters.
+ */
 export function normalHost(text: string): string {
   const isInternational = /[^ -~]/.test(text) && /^[\p{L}\p{M}\p{N}*.\u3002-]+$/u.test(text);
   return ((isInternational && domainToASCII(text)) || text.toLowerCase()).replace(/\.$/, '');
 }
 
-/** A path matches all that is below it, so "/api/" and "/api/*" mean "/api". */
+/** A path matches everything below it, so "/api/" and "/api/*" mean "/api". */
 const normalPath = (text: string): string => text.trim().replace(/\/\*?$/, '');
 
 function normalRedirect(text: string): string {
@@ -195,7 +202,7 @@ function normalRedirect(text: string): string {
   return `${scheme}://${normalHost(host)}${port === undefined ? '' : `:${port}`}${path.replace(/\/$/, '')}`;
 }
 
-/** Returns the short form, without what goes without saying. */
+/** Returns the short form, without options that have their default value. */
 export function formatRoute(route: Route): string {
   const { host, port, path, protocol, redirect, tls, secret_name, idle_timeout, log_requests } = route;
   return [

@@ -1,15 +1,18 @@
-/** The users of a route, from a secret in the form of htpasswd. No message quotes a line, since that may be a password. */
+/**
+ * The users for a route's basic authentication, read from a secret in htpasswd format. No message quotes a line, since
+ * it may contain a password.
+ */
 import { createHash } from 'node:crypto';
 import { decodeText } from '../../lib/decode-text.js';
 import { limits } from '../../lib/limits.js';
 import type { SiteUser } from '../../proto/gen/swarm/v1/SiteUser.js';
 import type { Route, Secret } from '../../proto/types.js';
 
-/** `why`: a clause for people, such as "line 2 has no password". */
+/** `why` is a clause for users, such as "line 2 has no password". */
 export type Users = { users: SiteUser[] } | { why: string };
 
 export const SHA_PREFIX = '{SHA}';
-/** HAProxy refuses its whole configuration for one hash that crypt(3) cannot read, so these are exact. */
+/** HAProxy refuses its whole configuration for one hash that crypt(3) cannot read, so these patterns are strict. */
 const SHA = /^\{SHA\}[A-Za-z\d+/]{27}=$/;
 const BCRYPT = /^\$2[aby]\$(0[4-9]|[12]\d|3[01])\$[./A-Za-z\d]{53}$/;
 const SHA_CRYPT = /^\$([56])\$(?:rounds=([1-9]\d{3,8})\$)?[./A-Za-z\d]{1,16}\$([./A-Za-z\d]+)$/;
@@ -20,7 +23,7 @@ const NAME = /^[^\s:\p{Cc}]{1,64}$/u;
 
 const REMEDY = 'Make the line with "htpasswd -nB NAME"';
 
-/** Returns what is wrong with a user whose password is hashed. It continues "line 3". */
+/** Returns what is wrong with a user's name or hash, as a phrase that continues "line 3". */
 export function userProblem({ name, hash }: SiteUser): string | undefined {
   if (!NAME.test(name)) return 'needs a name of up to 64 characters without spaces';
   if (SHA.test(hash) || MD5_CRYPT.test(hash)) return undefined;
@@ -37,7 +40,7 @@ export function userProblem({ name, hash }: SiteUser): string | undefined {
 const costProblem = (what: string, cost: number, most: number): string | undefined =>
   cost <= most ? undefined : `has ${what} ${cost}, and more than ${most} would stall the proxy. ${REMEDY}`;
 
-/** Takes lines of "name:hash" or "name:password", with any line ends, empty lines and comments. */
+/** Accepts lines of "name:hash" or "name:password", with any line ends, empty lines and comments. */
 export function readUsers(data: Uint8Array): Users {
   const decoded = decodeText(data);
   if ('error' in decoded) return { why: decoded.error };
@@ -67,7 +70,7 @@ function readLine(line: string): SiteUser | string {
 
 const sha1 = (text: string): string => createHash('sha1').update(text).digest('base64');
 
-/** The data of a stored secret never changes. */
+/** Cached, since the data of a stored secret never changes. */
 const known = new WeakMap<Uint8Array, Users>();
 
 export function usersInSecret(secret: Secret | undefined): Users {
@@ -79,7 +82,7 @@ export function usersInSecret(secret: Secret | undefined): Users {
   return users;
 }
 
-/** Returns why the route can let nobody in, or undefined. */
+/** Returns why the route's users secret is unusable, which locks everybody out, or undefined. */
 export function usersProblem({ users }: Route, secrets: { get(id: string): Secret | undefined }): string | undefined {
   if (!users) return undefined;
   const read = usersInSecret(secrets.get(users.secret_id));

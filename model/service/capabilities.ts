@@ -1,4 +1,4 @@
-/** Names of the kernel's capabilities. Engines refuse all others, but only when they create a task's container. */
+/** The names of Linux capabilities. Engines reject unknown names too, but only when they create a task's container. */
 import { suggestion } from '../../lib/suggestion.js';
 
 // capabilities(7). Engines have the same fixed list (moby, daemon/pkg/oci/caps).
@@ -12,7 +12,7 @@ const KNOWN = new Set(
 );
 const PREFIX = 'CAP_';
 /**
- * Values that the docker CLI accepts in place of a name: every capability, and none of those that were named before.
+ * Values that the docker CLI accepts in place of a name. ALL means every capability, and RESET drops the earlier list.
  */
 const WORDS: readonly string[] = ['ALL', 'RESET'];
 

@@ -5,12 +5,12 @@ export function companionTemplate(template: TaskSpecInput, args: string[]) {
   const { container_spec, resources, placement, log_driver = null, networks = [], network_owner = '' } = template;
   return {
     container_spec: { ...container_spec, args, healthcheck: { test: ['NONE'] } },
-    // The service's tasks hold their reservations, so a full cluster would have no room for it.
+    // The service's tasks already hold their reservations, so a full cluster would have no room for another.
     resources: { ...resources, reservations: null },
     restart_policy: { condition: 'none' },
     placement: { constraints: placement?.constraints ?? [], platforms: placement?.platforms ?? [] },
     log_driver,
-    // With the aliases, it would get connections that are meant for the service.
+    // With the aliases, the companion task would get connections that are meant for the service.
     networks: networks.map((network) => ({ ...network, aliases: [] })),
     network_owner,
   } satisfies TaskSpecInput;

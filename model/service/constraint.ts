@@ -9,6 +9,7 @@ import type { Node } from '../../proto/types.js';
 export interface Constraint {
   /** Lower case, except the name of a label, which is case-sensitive. */
   key: string;
+  /** True for `==`, false for `!=`. */
   equal: boolean;
   value: string;
 }
@@ -16,7 +17,7 @@ export interface Constraint {
 const KEYS = ['node.id', 'node.hostname', 'node.ip', 'node.role', 'node.platform.os', 'node.platform.arch'];
 const PREFIXES = ['node.labels.', 'engine.labels.'];
 const KEY_FORM = /^[a-z_][a-z0-9\-_./]+$/i;
-// The characters that swarmkit allows. It excludes those that a later operator may need.
+// The characters that swarmkit allows. Characters that a future operator may need are excluded.
 const VALUE_FORM = /^[a-z0-9:\-_\s.*()?+[\]\\^$|/]+$/i;
 
 /**
@@ -36,7 +37,7 @@ export function parseConstraint(text: string): Constraint {
 
 export const constraintText = ({ key, equal, value }: Constraint): string => `${key}${equal ? '==' : '!='}${value}`;
 
-/** Whether the node meets every constraint. The comparison ignores case, and takes a missing value for "". */
+/** Whether the node meets every constraint. The comparison ignores case, and treats a missing value as "". */
 export function matches(constraints: readonly Constraint[], node: Node): boolean {
   return constraints.every((constraint) => isMet(constraint, node));
 }
@@ -57,7 +58,7 @@ export function factOf(key: string, node: Node): string {
     case 'node.ip':
       return node.status.addr;
     case 'node.role':
-      // Its tasks stay with their data until somebody decides about the former manager.
+      // A former manager still counts as a manager, so that its tasks stay with their data until a user sets its role.
       return node.spec.former_manager ? 'manager' : node.spec.role;
     case 'node.platform.os':
       return node.description?.platform.os ?? '';
@@ -74,7 +75,7 @@ export function factOf(key: string, node: Node): string {
 const labelOf = (labels: Readonly<Record<string, string>>, name: string): string =>
   (Object.hasOwn(labels, name) ? labels[name] : undefined) ?? '';
 
-/** Whether an address is the one, or in the network (CIDR), that the constraint names. */
+/** Whether `addr` equals the constraint's address, or is in the constraint's network. */
 function inNetwork(addr: string, wanted: string): boolean {
   if (!isIP(addr)) return false;
   const [base = '', bits] = wanted.split('/');

@@ -1,4 +1,4 @@
-/** A service without a name gets that of its image: "nginx", then "nginx-2", "nginx-3" and so on. */
+/** A service without a name is named after its image: "nginx", then "nginx-2", "nginx-3" and so on. */
 import { hasCode } from '../../lib/errors.js';
 import { collect } from '../../lib/listing.js';
 import type { CreateServiceRequestInput } from '../../proto/gen/swarm/v1/CreateServiceRequest.js';
@@ -7,7 +7,7 @@ import type { Service } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
 import { nameFromImage } from '../image/reference.js';
 
-/** Returns the first of these names that no service has now, and that is not one of `refused`. */
+/** Returns the first default name that no service has, and that is not in `excluded`. */
 export async function defaultName(
   { cluster, call }: ClusterAccess<'listServices'>,
   image: string,
@@ -21,7 +21,7 @@ export async function defaultName(
   return name;
 }
 
-/** Creates a service under its default name. If another client takes that name first, it gets the next one. */
+/** Creates a service under its default name. If another client takes that name first, retries with the next name. */
 export async function createWithDefaultName(
   access: ClusterAccess<'listServices' | 'createService'>,
   spec: ServiceSpecInput,

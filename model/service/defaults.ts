@@ -9,7 +9,7 @@ export const DEFAULT_MONITOR_NANOS = 5e9;
 
 export const defaultRollout = (): UpdateConfig => makeUpdateConfig({ parallelism: 1, monitor: DEFAULT_MONITOR_NANOS });
 
-/** Returns the longest grace period of these tasks: how long one may run on after its stop order. */
+/** Returns the longest stop grace period of these specs: how long a task may keep running after it is told to stop. */
 export function graceOf(specs: readonly TaskSpec[]): Millis {
   const all = specs.map(({ container_spec }) => container_spec.stop_grace_period ?? DEFAULT_STOP_GRACE_NANOS);
   return nanosToMillis(Math.max(0, ...all));

@@ -1,4 +1,4 @@
-/** What changes of services would do to their tasks, by the managers' current state. */
+/** A dry run of changes to services: asks the managers what the changes would do to the tasks. */
 import { SwarmError } from '../../lib/errors.js';
 import { collect } from '../../lib/listing.js';
 import type { DataProblem } from '../../proto/gen/swarm/v1/DataProblem.js';
@@ -30,7 +30,7 @@ export const NO_EFFECT: Forecast = {
   downtimes: [],
 };
 
-/** Changes nothing. Throws the error with which the managers would refuse the changes. */
+/** Changes nothing in the cluster. Throws the error with which the managers would reject the changes. */
 export async function forecastOf(request: PreviewRequest, { cluster, call }: ForecastAccess): Promise<Forecast> {
   if (request.specs.length + request.remove_services.length + request.networks.length === 0) return NO_EFFECT;
   const answer = await cluster.preview(request, call);
@@ -57,7 +57,10 @@ export async function forecastOf(request: PreviewRequest, { cluster, call }: For
   };
 }
 
-/** The same for a warning. Whether a change is refused is decided when it is stored. */
+/**
+ * Like `fetchForecast`, but returns an empty forecast if the changes are rejected. Callers only need it for warnings,
+ * and the rejection is reported when the change is stored.
+ */
 export async function forecastOrNone(specs: ServiceSpec[], access: ForecastAccess): Promise<Forecast> {
   try {
     return await forecastOf({ specs, remove_services: [], networks: [] }, access);

@@ -1,8 +1,8 @@
 import { isIP } from 'node:net';
 
 /**
- * Reads an entry of a service's `hosts`: a line of hosts(5), "IP name alias…". Also takes "name:IP", which Terraform's
- * docker provider wrote before version 2.12.1. Docker accepts that without any effect.
+ * Parses an entry of a service's `hosts`: a line of hosts(5), "IP name alias…". Also accepts "name:IP", which
+ * Terraform's docker provider wrote before version 2.12.1. Docker accepts that form, but ignores it.
  */
 export function readHostEntry(entry: string): { ip: string; names: string[] } {
   const [first = '', ...names] = entry.trim().split(/\s+/);

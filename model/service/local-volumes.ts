@@ -1,4 +1,4 @@
-/** Volumes whose data is on one node. Pure. */
+/** Finds a task's local volumes: named volumes whose data exists only on one node. Pure. */
 import { expandedOn } from '../template/context.js';
 import type { Node, Task, TaskSpec } from '../../proto/types.js';
 
@@ -18,6 +18,6 @@ export function localVolumes({ container_spec: { mounts } }: TaskSpec): string[]
 export const volumeName = (name: string, task: Task, node: Node | undefined): string =>
   expandedOn(node, task, name) ?? name;
 
-/** Returns the same volumes with their names on the task's node. */
+/** Returns the names of the task's local volumes, with templates expanded for the task's node. */
 export const volumesOn = (node: Node | undefined, task: Task): string[] =>
   localVolumes(task.spec).map((name) => volumeName(name, task, node));

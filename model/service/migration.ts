@@ -1,21 +1,25 @@
-/** Services whose end others wait for. Pure. */
+/** Migrations: services or jobs that must complete before other services of their stack start. Pure. */
 import type { ServiceSpec } from '../../proto/types.js';
 import { MIGRATION_SERVICES_LEVEL } from '../features/table.js';
 import { isJob, isOneOffJob } from './mode.js';
 
-/** Whether other services wait for its end: the job of `x-pre-deploy`, or Compose's service for that. */
+/** Whether other services wait for `name` to complete: it is an `x-pre-deploy` job, or its equivalent in Compose. */
 export const isMigration = (specs: readonly ServiceSpec[], name: string): boolean =>
   specs.some(({ depends_on }) =>
     depends_on.some(({ service, condition }) => service === name && condition === 'completed'),
   );
 
-/** Compose has no jobs, so its migration is a service that does not restart after a success. `specs`: its stack. */
+/**
+ * Whether `spec` is a Compose-style migration. Compose has no jobs, so a migration there is a service that does not
+ * restart after a success. `specs` are the services of its stack.
+ */
 export const isMigrationService = (specs: readonly ServiceSpec[], spec: ServiceSpec): boolean =>
   !isJob(spec) && (spec.task_template.restart_policy?.condition ?? 'any') !== 'any' && isMigration(specs, spec.name);
 
 /**
- * Whether a rollback leaves out the run of a version that has proved itself. A global service prepares each node, also
- * those that join later. `level`: that of the cluster.
+ * Whether a rollback may skip running this job or migration again, if its version has already succeeded. A global
+ * service is never skipped, since it prepares each node, including nodes that join later. `level` is the cluster's
+ * feature level.
  */
 export const isSkippable = (specs: readonly ServiceSpec[], spec: ServiceSpec, level: number): boolean =>
   isOneOffJob(spec) || (level >= MIGRATION_SERVICES_LEVEL && !spec.mode.global && isMigrationService(specs, spec));

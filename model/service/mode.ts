@@ -3,19 +3,18 @@ import { differsInPolicies } from '../volume/policy.js';
 
 export type ServiceModeName = 'replicated' | 'global' | 'replicated_job' | 'global_job';
 
-/** The mode of a service. A complete specification has one. */
 export function modeOf({ mode }: Pick<ServiceSpec, 'mode'>): ServiceModeName {
   if (mode.global) return 'global';
   if (mode.replicated_job) return 'replicated_job';
   return mode.global_job ? 'global_job' : 'replicated';
 }
 
-/** Whether the service is a job, whose tasks are meant to end. */
+/** Whether the service is a job, whose tasks run to completion. */
 export function isJob({ mode }: Pick<ServiceSpec, 'mode'>): boolean {
   return Boolean(mode.replicated_job ?? mode.global_job);
 }
 
-/** Whether the service is a job that runs after each change, and not by a schedule. */
+/** Whether the service is a job that runs after each change, and not on a schedule. */
 export const isOneOffJob = (spec: ServiceSpec): boolean => isJob(spec) && spec.schedule === '';
 
 /**
@@ -28,12 +27,12 @@ export function jobSize({ mode }: Pick<ServiceSpec, 'mode'>): { concurrent: numb
 }
 
 /**
- * Whether a job starts a new run with this specification, which replaces `before`. With a schedule, it does so only if
- * `force_update` was raised: by a user, or by the leader at a time of the schedule.
+ * Whether a job starts a new run when `spec` replaces `before`. A scheduled job only does if `force_update` was
+ * incremented: by a user, or by the leader at a scheduled time.
  */
 export function isNewRun(spec: ServiceSpec, before?: ServiceSpec): boolean {
   if (!isJob(spec)) return false;
   if (spec.schedule === '') return !before || !differsInPolicies(before, spec);
-  // Some clients omit this number, and do not want a new run.
+  // Some clients omit `force_update` without wanting a new run, so only an increase counts.
   return before !== undefined && before.task_template.force_update < spec.task_template.force_update;
 }

@@ -1,15 +1,16 @@
 /**
- * How long an update watches a new task. Pure.
+ * Computes how long an update monitors a new task for failures. Pure.
  *
- * A task runs only after its checks have passed once. What is still unknown then is whether it breaks soon afterwards.
- * A crash shows at once, but a check needs several rounds to notice. So by default, these rounds are added to the time.
+ * A task becomes `running` only after its checks have passed once, but it may still break soon afterwards. A crash
+ * shows at once, while a check needs several retries to notice a failure. So by default, the time for those retries is
+ * added to the monitor period.
  */
 import type { Millis, Nanos } from '../../lib/clock.js';
 import type { TaskSpec, UpdateConfig } from '../../proto/types.js';
 import { DEFAULT_MONITOR_NANOS, DEFAULT_STOP_GRACE_NANOS } from './defaults.js';
 import { completeCheck } from './ready-check.js';
 
-/** Even a version that ends soon after its start runs for a moment. */
+/** How long a new task must run to show that it works. Even a version that crashes at startup runs for a moment. */
 export const TRIAL_MS: Millis = 5_000;
 
 /** Docker reference: "Dockerfile", HEALTHCHECK. */
@@ -18,13 +19,13 @@ export const DEFAULT_HEALTH_INTERVAL: Nanos = 30e9;
 export interface Monitor {
   /** How long the update waits after its last task has begun to run. */
   waits: Nanos;
-  /** While the update lasts, a task that ends within this time after it began to run has failed. */
+  /** During the update, a task that exits within this time after it began to run counts as a failure of the update. */
   counts: Nanos;
 }
 
 /**
- * The longest time that a good update waits for a check. Without a rollback, a late failure would only change its
- * result, since all old tasks are gone by then.
+ * The longest time that a successful update waits for a check to detect a failure. It is shorter without a rollback:
+ * all old tasks are gone by then, so a late failure would only change the reported result.
  */
 const PATIENCE = { rollback: 120e9, otherwise: 30e9 };
 
@@ -35,16 +36,19 @@ export function monitorOf(config: UpdateConfig | null, task: TaskSpec): Monitor 
   const times = [health, task.ready && completeCheck(task.ready)].map((rounds) => (rounds ? timeToFail(rounds) : 0));
   const waits = DEFAULT_MONITOR_NANOS + Math.max(0, ...times.filter((time) => time <= patience));
   if (!health) return { waits, counts: waits };
-  // Each check may hang until its timeout, and an unhealthy task ends only after its grace period.
+  // Each check may hang until its timeout, and an unhealthy task exits only after its grace period.
   const ending = health.retries * health.timeout + (task.container_spec.stop_grace_period ?? DEFAULT_STOP_GRACE_NANOS);
   return { waits, counts: Math.max(waits, DEFAULT_MONITOR_NANOS + timeToFail(health) + ending) };
 }
 
-/** Commands store 5 s with any other setting of updates, and Docker's clients send back the 5 s that they are shown. */
+/**
+ * Whether the user has chosen the monitor period. The default of 5 s does not count: commands store it along with any
+ * other update setting, and Docker's clients send back the 5 s that they were shown.
+ */
 export const hasOwnMonitor = (config: UpdateConfig | null): boolean =>
   config !== null && config.monitor !== 0 && config.monitor !== DEFAULT_MONITOR_NANOS;
 
-/** A health check that only the image has is unknown here. */
+/** A health check that is only defined in the image does not count, since managers cannot see it. */
 export const hasCheck = (task: TaskSpec): boolean => Boolean(task.ready ?? healthRounds(task));
 
 interface Rounds {
@@ -53,10 +57,10 @@ interface Rounds {
   retries: number;
 }
 
-/** Returns how long a check needs to notice that a task is broken, if each round fails at once. */
+/** Returns how long a check needs to notice that a task is broken, if each attempt fails at once. */
 export const timeToFail = ({ interval, retries }: Rounds): Nanos => interval * retries;
 
-/** Null also for a check that only the image has, since managers do not know it. */
+/** Returns null if the spec has no health check. Managers cannot see a check that is only defined in the image. */
 export function healthRounds({ container_spec: { healthcheck: check } }: TaskSpec): Rounds | null {
   if (!check || check.test[0] === 'NONE') return null;
   // Docker reference: "Dockerfile", HEALTHCHECK.

@@ -1,7 +1,7 @@
 /**
- * Checks of DNS names, and of values in a container's specification that may be templates: its host name, and the
- * sources and targets of its mounts. Managers check the written text, and agents the expanded values. An engine would
- * refuse invalid ones, again with each attempt.
+ * Validates DNS names, and the values in a container's specification that may be templates: the host name, and the
+ * sources and targets of mounts. Managers validate the unexpanded text, and agents the expanded values. Otherwise the
+ * engine would reject an invalid value on every attempt to start a task.
  */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import type { Mount } from '../../proto/types.js';
@@ -9,7 +9,7 @@ import { firstTemplateAt } from '../template/template.js';
 
 const HOSTNAME_BYTES_MAX = 64; // sethostname(2) on Linux
 
-/** `hasTemplates`: whether templates are not expanded yet. Their results are unknown until the task has a node. */
+/** `hasTemplates`: the values may contain unexpanded templates, whose results are unknown until the task has a node. */
 interface Reading {
   hasTemplates: boolean;
 }
@@ -22,7 +22,7 @@ export function checkHostname(hostname: string, { hasTemplates }: Reading): void
   throw swarmError('INVALID_FIELD', { field: 'hostname', value: hostname, expected });
 }
 
-/** Throws INVALID_SPEC, with the texts of swarmkit (agent/exec) and the engine. */
+/** Throws INVALID_SPEC, with the same messages as swarmkit (agent/exec) and the engine. */
 export function checkMountPaths(mounts: readonly Mount[], { hasTemplates }: Reading): void {
   const isAbsolute = (path: string): boolean => path.startsWith('/') || (hasTemplates && firstTemplateAt(path) === 0);
   const targets = new Set<string>();
@@ -41,7 +41,7 @@ export function checkMountPaths(mounts: readonly Mount[], { hasTemplates }: Read
   }
 }
 
-/** A DNS name of one part or several (RFC 1123). Underscores are allowed too, as in Docker. */
+/** A DNS name with one or more labels (RFC 1123). Underscores are allowed too, as in Docker. */
 const ALIAS =
   /^(?:[a-zA-Z0-9_](?:[a-zA-Z0-9_-]{0,61}[a-zA-Z0-9_])?\.)*[a-zA-Z0-9_](?:[a-zA-Z0-9_-]{0,61}[a-zA-Z0-9_])?$/;
 const ALIAS_LENGTH_MAX = 253;

@@ -1,6 +1,6 @@
 /**
- * What tasks may only do on nodes whose administrator allows it (swarmd --allow; NodeDescription.allowed). The
- * scheduler chooses nodes accordingly, and the agent checks it again.
+ * Opt-ins: privileges that tasks only get on nodes whose administrator has allowed them (swarmd --allow;
+ * NodeDescription.allowed). The scheduler chooses nodes accordingly, and the agent checks again.
  */
 import { swarmError } from '../../lib/errors.js';
 import type { ContainerSpec } from '../../proto/types.js';
@@ -8,7 +8,7 @@ import type { ContainerSpec } from '../../proto/types.js';
 export const OPT_INS = ['privileged', 'devices', 'gpus', 'host-namespaces'] as const;
 export type OptIn = (typeof OPT_INS)[number];
 
-/** Returns what the container requests that its node must allow. */
+/** Returns the opt-ins that a node must allow in order to run this container. */
 export function optInsOf(spec: ContainerSpec): OptIn[] {
   const hostModes = [spec.pid_mode, spec.ipc_mode, spec.userns_mode, spec.cgroupns_mode];
   const asked: Record<OptIn, boolean> = {
@@ -23,8 +23,8 @@ export function optInsOf(spec: ContainerSpec): OptIn[] {
 export const ALLOW_HELP = `extra rights that tasks may have on this host, separated by commas (${OPT_INS.join(', ')})`;
 
 /**
- * Parses a value of `--allow`: names with commas between them. `before`: result of earlier values, since the option may
- * be repeated. Throws INVALID_FIELD.
+ * Parses a value of `--allow`: comma-separated names. `before` is the result of earlier values, since the option may be
+ * repeated. Throws INVALID_FIELD.
  */
 export function parseAllow(text: string, before: readonly OptIn[] = []): OptIn[] {
   const names = text.split(',').map((name) => name.trim());

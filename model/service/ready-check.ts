@@ -1,4 +1,6 @@
-/** The check that tells whether a task may get connections (`x-ready`): its defaults, and what makes it valid. Pure. */
+/**
+ * Defaults and validation for the readiness check (`x-ready`), which decides whether a task may get connections. Pure.
+ */
 import type { Nanos } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { formatDuration } from '../../lib/units.js';
@@ -9,12 +11,14 @@ export const READY_DEFAULTS = { interval: 2e9, timeout: 5e9, retries: 3, start_p
 
 type Port = Pick<PortConfig, 'protocol' | 'target_port'>;
 
-/** Returns the ports that a check without one may mean: the targets of published ports, and those of routes. */
+/**
+ * Returns the ports that a check without an explicit port may refer to: the targets of published ports and of routes.
+ */
 export const usualPorts = (published: readonly Port[], routed: readonly number[]): number[] => [
   ...new Set([...tcpTargets(published), ...routed]),
 ];
 
-/** Returns the check with a value for each setting. `ports`: the `usualPorts` of its service or task. */
+/** Fills in the default for each unset field. `ports` is the result of `listCandidatePorts` for the service or task. */
 export function completeCheck(check: ReadyCheck, ports: readonly number[] = []): ReadyCheck {
   return {
     ...check,
@@ -26,16 +30,16 @@ export function completeCheck(check: ReadyCheck, ports: readonly number[] = []):
   };
 }
 
-/** What a check needs to know about its service. */
+/** What the validation of a readiness check needs to know about the service. */
 export interface CheckedService {
-  /** Its `usualPorts`. */
+  /** The result of `listCandidatePorts`. */
   ports: readonly number[];
   isJob: boolean;
-  /** False in the network `none`. */
+  /** False if the service uses the network `none`. */
   hasNetwork: boolean;
 }
 
-/** Returns why the service cannot have this check, in words that fit both a stack file and flags. */
+/** Returns why the service cannot have this check, in a wording that suits both stack files and flags. */
 export function readyProblem(check: ReadyCheck, service: CheckedService): string | undefined {
   if (service.isJob) return 'a job has no readiness check: its tasks run until they complete';
   const hasCommand = check.command.length > 0;

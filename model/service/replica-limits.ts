@@ -1,4 +1,4 @@
-/** Limits for the number of replicas of a service that scales with its load. */
+/** The minimum and maximum number of replicas of an autoscaled service. */
 import type { Autoscale } from '../../proto/gen/swarm/v1/Autoscale.js';
 import type { ServiceSpec } from '../../proto/types.js';
 
@@ -6,15 +6,15 @@ export const withinBounds = (replicas: number, { min, max }: Pick<Autoscale, 'mi
   Math.min(Math.max(replicas, min), max);
 
 /**
- * Returns the possible number of replicas that is nearest to the wanted one. Zero is always
- * possible, and stops the service.
+ * Returns the allowed number of replicas that is nearest to the desired number. Zero is always allowed, and stops the
+ * service.
  */
 export function possibleReplicas({ mode, autoscale }: Pick<ServiceSpec, 'mode' | 'autoscale'>): number {
   const wanted = mode.replicated?.replicas ?? 0;
   return autoscale && wanted > 0 ? withinBounds(wanted, autoscale) : wanted;
 }
 
-/** Returns why the service cannot keep the wanted number of replicas, and how it could. Returns undefined if it can. */
+/** Returns an explanation with a remedy if the desired number of replicas is outside the autoscaling limits. */
 export function beyondLimits(spec: Pick<ServiceSpec, 'name' | 'mode' | 'autoscale'>): string | undefined {
   const { name, mode, autoscale } = spec;
   const wanted = mode.replicated?.replicas ?? 0;

@@ -1,4 +1,4 @@
-/** Sets the number of a service's tasks, as a user asks for it. */
+/** Applies a user's request to scale a service. */
 import { swarmError } from '../../lib/errors.js';
 import type { ReplicatedJob } from '../../proto/gen/swarm/v1/ReplicatedJob.js';
 import { makeServiceSpec } from '../../proto/objects.js';
@@ -18,7 +18,7 @@ export function scaled(before: ServiceSpec, count: number): ServiceSpec {
   return spec;
 }
 
-/** Refuses a number of replicas from the user that the managers would replace at once, because of autoscaling. */
+/** Rejects a number of replicas that the autoscaler would override at once. Throws USAGE. */
 export function checkAutoscaled(spec: ServiceSpec): void {
   const why = beyondLimits(spec);
   if (why !== undefined) throw refuse(why);
@@ -30,7 +30,7 @@ export function setTasks(spec: ServiceSpec, count: number): void {
     : { replicated: { replicas: count } };
 }
 
-/** Refuses zero, which would mean the default. */
+/** Rejects zero, which the API would interpret as the default. Throws USAGE. */
 export function checkedJob(job: ReplicatedJob): ReplicatedJob {
   if (job.max_concurrent === 0 || job.total_completions === 0) {
     throw refuse('a replicated job needs at least one task: --replicas and --max-concurrent must be 1 or more');

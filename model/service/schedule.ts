@@ -1,11 +1,11 @@
 /**
- * Schedules of jobs. They have the format of a crontab line without its command, in UTC or in the time zone at the
- * beginning: "0 3 * * *", "CRON_TZ=Europe/Vienna 0 3 * * 1-5", "@daily".
+ * Cron schedules of jobs. A schedule is a crontab line without the command, in UTC unless it begins with a time zone:
+ * "0 3 * * *", "CRON_TZ=Europe/Vienna 0 3 * * 1-5", "@daily".
  *
- * When the clocks change, there are two kinds, as in Vixie cron. A schedule whose hour is "*", or whose minute begins
- * with "*", is an interval: it is due whenever the clocks show one of its times. Any other has fixed times, each of
- * which is due once: when the clocks first show it, or jump over it. The library only knows the calendar, since its own
- * rule takes some fixed times for intervals.
+ * Daylight saving changes are handled as in Vixie cron. A schedule whose hour is "*", or whose minute begins with "*",
+ * is an interval: it is due whenever the local time matches. Any other schedule has fixed times, each of which is due
+ * once: when the local time first reaches it, or jumps over it. The cron library is only used for the calendar, since
+ * its own rule treats some fixed times as intervals.
  */
 import { Cron } from 'croner';
 import { DAY, parseTime, rfc3339, type Millis } from '../../lib/clock.js';
@@ -31,8 +31,8 @@ const FIELDS = [
   'day of the week (0-7 or sun-sat)',
 ];
 /**
- * A part of a field, such as between commas. Without this check, the library would also find names of days
- * and months within longer words.
+ * One token of a field, such as the text between two commas. Without this check, the cron library would also find names
+ * of days and months inside longer words.
  */
 const WORD = /^(\*|\d+w?|[a-z]{3}l?|\d?lw?)$/i;
 
@@ -42,12 +42,12 @@ const NEVER = /^\s*@never\s*$/i;
 /** After this time, the days of the week fall on the same dates again. */
 const CALENDAR_CYCLE: Millis = 28 * 366 * DAY;
 
-/** Returns the next time of a schedule. Both times are those of the zone's clocks, counted as if they were UTC. */
+/** Returns the next time of a schedule. The argument and the result are local times, encoded as if they were UTC. */
 type Calendar = (after: Millis) => Millis;
 
 /**
- * Returns the first time after `after`. Infinity: for "@never", or if the clocks skip all times. Throws INVALID_FIELD
- * if `schedule` has another format.
+ * Returns the first scheduled time after `after`. Returns Infinity for "@never", or if daylight saving changes skip all
+ * scheduled times. Throws INVALID_FIELD if `schedule` is malformed.
  */
 export function nextTime(schedule: string, after: Millis): Millis {
   if (NEVER.test(schedule)) return Infinity;
@@ -65,7 +65,10 @@ export function nextTime(schedule: string, after: Millis): Millis {
 /** Returns the name of the schedule's time zone, if it has one. */
 export const zoneOf = (schedule: string): string | undefined => FORM.exec(schedule)?.groups?.['zone'];
 
-/** Returns what a job with a schedule does next, as the end of a sentence that begins with the job's name. */
+/**
+ * Describes the next run of a scheduled job, as the rest of a sentence that begins with the job's name. `settled` is
+ * the time up to which all scheduled runs have been handled.
+ */
 export function outlookOf({ schedule, settled }: Pick<ScheduleStatus, 'schedule' | 'settled'>): string {
   if (NEVER.test(schedule)) return 'is paused: its schedule is "@never"';
   const next = nextTime(schedule, parseTime(settled));
@@ -87,7 +90,7 @@ function nextOfInterval(calendar: Calendar, zone: Zone, after: Millis): Millis {
     }
     return Infinity;
   };
-  // If the clocks are about to be set back, times that they have shown come again.
+  // If the clocks are about to be set back, local times that have already passed occur again.
   const [present, coming] = [zone(after), zone(after + DAY)];
   return Math.min(firstFrom(present), coming < present ? firstFrom(coming) : Infinity);
 }
@@ -105,10 +108,10 @@ function calendarOf(schedule: string, fields: readonly string[]): Calendar {
   };
 }
 
-/** Returns undefined if a field is wrong. */
+/** Returns undefined if a field is invalid. */
 function parsed(fields: readonly string[]): Cron | undefined {
   if (!fields.every((field) => field.split(/[-,/#]/).every((word) => WORD.test(word)))) return undefined;
-  // As in a crontab, a day has to fit only one of its two fields, unless one of them begins with "*".
+  // As in a crontab, a day must match only one of day-of-month and day-of-week, unless one of them begins with "*".
   const domAndDow = [fields[2], fields[4]].some((field) => field?.startsWith('*'));
   try {
     return new Cron(fields.join(' '), { utcOffset: 0, mode: '5-part', paused: true, domAndDow });

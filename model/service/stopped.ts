@@ -1,11 +1,14 @@
-/** Whether a service wants tasks at present. Its specification alone does not tell: a user may have stopped it. */
+/**
+ * Whether a service should currently have tasks. The specification alone does not tell: a user may have stopped the
+ * service.
+ */
 import type { Service, ServiceSpec } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 import { isJob } from './mode.js';
 
 type Stoppable = Pick<Service, 'spec' | 'stopped'> & Partial<Pick<Service, 'run_skipped'>>;
 
-/** Returns how many slots of a replicated service should have a task. Undefined: the service has another mode. */
+/** Returns how many slots of a replicated service should have a task. Returns undefined for other modes. */
 export function wantedReplicas({ spec, stopped, run_skipped }: Stoppable): number | undefined {
   const { replicated } = spec.mode;
   return replicated ? (stopped || run_skipped ? 0 : replicated.replicas) : undefined;
@@ -16,8 +19,8 @@ export const wantsNoTasks = (service: Stoppable): boolean =>
   service.stopped || wantedReplicas(service) === 0 || (service.run_skipped === true && !isJob(service.spec));
 
 /**
- * Whether a new service begins as stopped, because all others of its stack are. Otherwise a deploy would run it, such as
- * a new migration, without the services that it needs.
+ * Whether a new service is created as stopped, because all other services of its stack are stopped. Otherwise a deploy
+ * would run it (a new migration, for example) without the services that it needs.
  */
 export function joinsStoppedStack({ labels }: ServiceSpec, services: Iterable<Stoppable>): boolean {
   const stack = labels[STACK_LABEL];
@@ -26,7 +29,7 @@ export function joinsStoppedStack({ labels }: ServiceSpec, services: Iterable<St
   return others.length > 0 && others.every(({ stopped }) => stopped);
 }
 
-/** Tells users that the services are stopped, and how to start them. */
+/** Returns a note that tells users that the services are stopped, and how to start them. */
 export function stoppedNote(names: readonly string[]): string {
   const [subject, object] = names.length === 1 ? ['is', 'it'] : ['are', 'them'];
   return `${names.join(', ')} ${subject} stopped. Use "swarm service start ${names.join(' ')}" to start ${object}`;

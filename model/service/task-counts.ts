@@ -16,9 +16,9 @@ export interface TaskCounts {
 }
 
 /**
- * Counts tasks as `docker service ls` does: the wanted tasks that run and are ready on nodes that are up, and the
- * number of tasks that should run. For a job, only the present run counts. For a replicated job, the second number is
- * that of tasks that may run at once (swarmkit, ListServiceStatuses). Canaries are no replicas yet.
+ * Counts tasks as `docker service ls` does. `running_tasks` counts the tasks that are desired to run, and are running
+ * and ready on nodes that are up. `desired_tasks` is how many should run; for a replicated job, how many may run at
+ * once (swarmkit, ListServiceStatuses). For a job, only the current run counts. Canaries do not count as replicas.
  */
 export function taskCounts(view: View, service: Service): TaskCounts {
   const counts: TaskCounts = { running_tasks: 0, desired_tasks: 0, completed_tasks: 0 };
@@ -37,15 +37,18 @@ export function taskCounts(view: View, service: Service): TaskCounts {
   if (isGlobal(service)) counts.desired_tasks += failedNodes(view, service);
   const { replicated, replicated_job: job } = service.spec.mode;
   if (replicated) counts.desired_tasks = replicated.replicas;
-  // A job that waits for the first time of its schedule needs no tasks yet.
+  // A job that is waiting for its first scheduled run needs no tasks yet.
   if (job) counts.desired_tasks = service.job_status ? jobSize(service.spec).concurrent : 0;
-  // It has done its work with this version before, and must not look like a job that has failed.
+  // A rollback skipped the job because this version has completed before. It must not look like a failed job.
   if (job && service.run_skipped) counts.completed_tasks = jobSize(service.spec).completions;
   if (service.stopped) counts.desired_tasks = 0;
   return counts;
 }
 
-/** Counts the nodes on which a global service or job has only failed. Without them, it would look complete. */
+/**
+ * Counts the nodes on which all tasks of a global service or job have failed. Without these nodes, the service would
+ * seem to have all of its tasks.
+ */
 function failedNodes(view: View, service: Service): number {
   const failed = new Set<string>();
   const served = new Set<string>();

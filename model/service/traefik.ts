@@ -1,5 +1,6 @@
 /**
- * Whether the service's labels make Traefik connect to its tasks and not to its virtual address. Traefik ignores case.
+ * Whether the service's labels make Traefik connect directly to its tasks, and not to its virtual IP. Traefik's labels
+ * are case-insensitive.
  */
 export function isFoundByTasks(labels: Readonly<Record<string, string>>): boolean {
   const said = new Map(Object.entries(labels).map(([name, value]) => [name.toLowerCase(), value.toLowerCase()]));

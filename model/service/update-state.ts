@@ -11,7 +11,7 @@ export const isUpdating = ({ update_status: status }: Updated): boolean =>
 export const isUpdatePaused = ({ update_status: status }: Updated): boolean =>
   status?.state === 'paused' || status?.state === 'rollback_paused';
 
-/** Whether the service is being rolled back, or that has failed. */
+/** Whether the service is being rolled back, or its rollback has failed. */
 export const isRollingBack = ({ update_status: status }: Updated): boolean =>
   status?.state === 'rollback_started' || status?.state === 'rollback_paused';
 
@@ -19,10 +19,13 @@ export const isRollingBack = ({ update_status: status }: Updated): boolean =>
 export const isPutOff = ({ update_status: status }: Updated): boolean =>
   status?.state === 'updating' && updateReason(status) === 'awaits_dependencies';
 
-/** Whether the service's update has replaced all tasks, and only watches them for late failures. */
+/** Whether the service's update has replaced all tasks, and only monitors the new tasks for late failures. */
 export const isOnlyWatched = ({ update_status: status }: Updated): boolean =>
   status?.state === 'updating' && updateReason(status) === 'watching';
 
-/** Whether a user lets the update in progress stop members of a clustered store while others are unavailable. */
+/**
+ * Whether a user has allowed the current update to stop members of a clustered store (such as etcd) while other members
+ * are unavailable.
+ */
 export const ignoresQuorum = (service: Updated): boolean =>
   isUpdating(service) && service.update_status?.ignores_quorum === true;

@@ -1,4 +1,4 @@
-/** Which data of stacks has backups, and which has none. Pure. */
+/** Finds out which data of stacks is backed up, and which is not. Pure. */
 import { groupBy } from '../../lib/group-by.js';
 import { someOf } from '../../lib/some-of.js';
 import type { Mount, ServiceSpec, Volume } from '../../proto/types.js';
@@ -14,13 +14,16 @@ export interface StackData {
   stack: string;
   /** The name of a volume, or the path of a folder. */
   name: string;
-  /** Undefined: it has no backups. */
+  /** The backup method. Undefined if the data is not backed up. */
   method?: string | undefined;
-  /** What keeps `x-backup` from covering it. */
+  /** Why `x-backup` cannot cover the data. */
   obstacle?: 'host folder' | 'volume driver' | 'named by node or task';
 }
 
-/** Leaves out what has opted out, and copies of stacks. `specs`: of all services, since stacks may share a volume. */
+/**
+ * Lists the data of all stacks, except volumes that have opted out of backups, and stacks that are restored copies.
+ * `specs` must include all services, since stacks may share a volume.
+ */
 export function dataOfStacks(specs: readonly ServiceSpec[], volumes: Iterable<Volume>): StackData[] {
   const records = groupBy(volumes, ({ name }) => name);
   const written = specs.flatMap((spec) =>
@@ -56,11 +59,11 @@ function mayHoldData({ type, source, read_only, volume_options }: Mount): boolea
   return type === 'volume' && volume_options?.driver_config?.options['type'] !== 'tmpfs';
 }
 
-/** Who backs up a whole stack expects it to start on a new host, which lacks its settings too. */
+/** A user who backs up a whole stack expects it to start on a new host, which also lacks bind-mounted settings. */
 const isNeededFromHost = ({ stack_backup }: ServiceSpec, { type, source }: Mount): boolean =>
   stack_backup !== null && type === 'bind' && isUsersPath(source);
 
-/** Only its record tells that an external volume has a driver. */
+/** For an external volume, only its record in the store shows whether it has a driver. */
 function obstacleOf(
   spec: ServiceSpec,
   { type, source }: Mount,
@@ -74,7 +77,7 @@ function obstacleOf(
 
 const STACKS_SHOWN = 3;
 
-/** Returns a note about the data without a method, if there is any. `most`: how many names it has for each stack. */
+/** Returns a note about the data that is not backed up, if there is any. `maxNames` limits the names for each stack. */
 export function noBackupNotes(all: readonly StackData[], most?: number): string[] {
   const bare = all.filter(({ method }) => method === undefined);
   if (bare.length === 0) return [];

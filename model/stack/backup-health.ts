@@ -1,4 +1,4 @@
-/** Whether the backups of a stack need a user's attention. Pure. */
+/** Finds problems with the backups of a stack that need a user's attention. Pure. */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { shellQuote } from '../../lib/shell-quote.js';
@@ -8,7 +8,7 @@ import { toSecond } from '../volume/spans.js';
 import { suspectSetAdvice } from './backup-words.js';
 import { stackPolicyOf } from './backup.js';
 
-/** `services`: those of the stack. A stopped stack does not change, so it misses no backup. */
+/** `services` are the stack's services. A stopped stack does not change, so its backups are never overdue. */
 export function stackBackupProblems(
   { id, status, operation, history }: StackBackup,
   services: readonly Service[],

@@ -1,4 +1,4 @@
-/** The words for an operation on a stack. Pure. */
+/** Texts for users about the backup, restore or restore test of a stack. Pure. */
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { StackOperation } from '../../proto/types.js';
 import { amountOf, duration } from '../volume/operation-words.js';
@@ -12,7 +12,7 @@ const PHASES: Record<StackOperation['phase'], string> = {
   removing: 'removing the copy',
 };
 
-/** Returns what an operation under way is doing. */
+/** Describes what a running operation is doing. */
 export function stackOperationDoing({ kind, phase, progress }: StackOperation, amount = amountOf): string {
   if (kind === 'backup' && phase === 'preparing') return 'waiting until its services and volumes are ready';
   if ((phase !== 'copying' && phase !== 'storing') || !progress) return PHASES[phase];
@@ -25,6 +25,7 @@ export function stackOperationEnding(stack: string, { kind, state, message, paus
   return `the ${kind} of ${stack} has ${state === 'failed' ? 'failed' : 'not finished'}: ${result}`;
 }
 
+/** Returns advice for a suspect backup set: a backup of a whole stack that is empty, or much smaller than the last. */
 export const suspectSetAdvice = (stack: string): string =>
   `If that is right, accept it with "swarm stack backup --accept ${shellQuote(stack)}". ` +
   `Otherwise "swarm stack restore ${shellQuote(stack)}" brings back the last good set. ` +

@@ -1,4 +1,7 @@
-/** What the top-level `x-backup` of a stack covers. docs/internals/backup-sets.md has the design. Pure. */
+/**
+ * What the top-level `x-backup` of a stack covers. That option creates backup sets: backups of the whole stack as of
+ * one moment. docs/internals/backup-sets.md has the design. Pure.
+ */
 import { makeBackupPolicy, makeBackupRetention, makeVolumePolicy } from '../../proto/blank.js';
 import type {
   BackupPolicy,
@@ -9,30 +12,36 @@ import type {
   VolumePolicy,
 } from '../../proto/types.js';
 
-/** Shorter than that of a volume, since the WAL of a database stays as long as the oldest set. */
+/** Shorter than the default retention of a volume, since a database's WAL is kept as long as the oldest set. */
 const DEFAULT_KEEP = makeBackupRetention({ last: 3, daily: 7, weekly: 4 });
 
 export const ADD_STACK_BACKUP = 'add "x-backup: {to: TARGET}" at the top of the stack file';
 
 export const setsToKeep = ({ keep }: Pick<StackBackupPolicy, 'keep'>): BackupRetention => keep ?? DEFAULT_KEEP;
 
-/** `services`: those of one stack. They differ if a deploy has left out one, so the last change counts. */
+/**
+ * Returns the backup policy of a stack, given its services. Each service stores a copy. The copies differ if a deploy
+ * has left out a service, so the most recently changed service wins.
+ */
 export const stackPolicyOf = (services: Iterable<Service>): StackBackupPolicy | undefined =>
   [...services]
     .sort((a, b) => b.spec_version.index - a.spec_version.index)
     .flatMap(({ spec }) => spec.stack_backup ?? [])[0];
 
-/** Whether the stack's sets include the local volume of this mount. */
+/** Whether the stack's backup sets include the local volume with this mount source. */
 export const isCovered = ({ stack_backup: policy }: ServiceSpec, source: string): boolean =>
   policy !== null && !policy.excluded.includes(source);
 
-/** The policy of a covered volume that has none of its own. It has no schedule, since its stack has. */
+/**
+ * Returns the backup policy for a covered volume without a policy of its own. It has no schedule, since the stack's
+ * schedule applies.
+ */
 export function inheritedPolicy(policy: StackBackupPolicy, service: string): BackupPolicy {
   const { target, max_pause, timeout } = policy;
   return makeBackupPolicy({ method: 'stop', target, keep: setsToKeep(policy), max_pause, timeout, service });
 }
 
-/** Returns what the service asks for the volume of this source, with the backups that it inherits from its stack. */
+/** Returns the service's policy for the volume with this mount source, including backups inherited from the stack. */
 export function effectivePolicy(spec: ServiceSpec, source: string): VolumePolicy | undefined {
   const own = spec.volumes.find((policy) => policy.source === source);
   if (own?.backup || !spec.stack_backup || !isCovered(spec, source)) return own;
@@ -42,14 +51,15 @@ export function effectivePolicy(spec: ServiceSpec, source: string): VolumePolicy
 export const usesTarget = ({ stack_backup, volumes }: ServiceSpec, target: string): boolean =>
   stack_backup?.target === target || volumes.some(({ backup }) => backup?.target === target);
 
-/** The name of the copy in which a restore of the stack is tested. */
+/** Returns the name of the temporary stack in which a restore of `stack` is tested. */
 export const rehearsalOf = (stack: string): string => `${stack}-rehearsal`;
 
-/** No name of a volume begins with "_". */
+/** Cannot collide with a volume, since no volume name begins with "_". */
 const PREFIX = '_stack.';
 
-/** Stands for a volume's id in the repository of a stack's sets. */
+/** Returns the id that takes the place of a volume id in the path of the repository with a stack's backup sets. */
 export const setsRepositoryOf = (stack: string): string => PREFIX + stack;
 
+/** Returns the stack's name if `volumeId` names a repository of backup sets. */
 export const stackOfRepository = (volumeId: string): string | undefined =>
   volumeId.startsWith(PREFIX) ? volumeId.slice(PREFIX.length) : undefined;

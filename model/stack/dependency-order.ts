@@ -1,8 +1,8 @@
 import type { ServiceSpec } from '../../proto/types.js';
 
 /**
- * Sorts services so that each follows those it depends on, and keeps their order otherwise. The loader has refused
- * cycles.
+ * Sorts services so that each comes after its dependencies, and otherwise keeps their order. The stack file loader has
+ * already rejected cycles.
  */
 export function byDependencies<T extends { spec: ServiceSpec }>(all: readonly T[]): T[] {
   const byName = new Map(all.map((one) => [one.spec.name, one]));
@@ -21,7 +21,7 @@ export function byDependencies<T extends { spec: ServiceSpec }>(all: readonly T[
   return [...ordered];
 }
 
-/** Groups services so that each depends only on those of earlier groups, and is in the first group that allows. */
+/** Groups services into tiers. Each service is in the first tier that comes after all of its dependencies. */
 export function inTiers<T extends { spec: ServiceSpec }>(all: readonly T[]): T[][] {
   const depths = new Map<string, number>();
   for (const { spec } of byDependencies(all))
@@ -31,23 +31,20 @@ export function inTiers<T extends { spec: ServiceSpec }>(all: readonly T[]): T[]
   return tiers;
 }
 
-/**
- * Returns the order in which services stop: first those that no other depends on, then those that only these depended
- * on, and so on. Keeps their order otherwise.
- */
+/** Returns the order in which services stop: each service before its dependencies. Otherwise keeps their order. */
 export function dependentsFirst<T extends { spec: ServiceSpec }>(all: readonly T[]): T[] {
   const ordered: T[] = [];
   for (let rest = all; rest.length > 0;) {
     const needed = new Set(rest.flatMap(({ spec }) => spec.depends_on.map(({ service }) => service)));
     const free = rest.filter(({ spec }) => !needed.has(spec.name));
-    if (free.length === 0) return [...ordered, ...rest]; // a cycle: managers refuse them
+    if (free.length === 0) return [...ordered, ...rest]; // a cycle; managers reject cycles
     ordered.push(...free);
     rest = rest.filter((one) => !free.includes(one));
   }
   return ordered;
 }
 
-/** Whether a service depends on `name`, directly or through other services of `all` (by name). */
+/** Whether a service depends on the service `name`, directly or transitively. */
 export function dependsOn(
   { depends_on }: ServiceSpec,
   name: string,

@@ -1,6 +1,6 @@
 import { swarmError } from '../../lib/errors.js';
 
-/** Throws for a bad name of a stack, which becomes part of the names of services and of DNS names. */
+/** Throws INVALID_FIELD for an invalid stack name. The name becomes part of service names and DNS names. */
 export function checkStackName(name: string): string {
   if (!/^[a-zA-Z0-9][a-zA-Z0-9_-]*$/.test(name)) {
     throw swarmError('INVALID_FIELD', {
@@ -13,8 +13,8 @@ export function checkStackName(name: string): string {
 }
 
 /**
- * Returns the name that Docker Compose gives the project in a folder, so that the stack's volumes have the names of
- * the project's. "": nothing of the folder's name is left.
+ * Returns the project name that Docker Compose derives from a folder name, so that the stack's volumes get the same
+ * names as the Compose project's. Returns "" if the folder name has no usable characters.
  */
 export const stackNameOfFolder = (folder: string): string =>
   folder

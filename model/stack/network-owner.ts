@@ -2,7 +2,7 @@ import { swarmError } from '../../lib/errors.js';
 import type { Network } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 
-/** Throws unless the stack may take this network for its own. */
+/** Throws USAGE or STACK_NAME_TAKEN unless the network belongs to the stack. */
 export function checkOwnNetwork({ spec: { name, labels } }: Network, stack: string): void {
   const owner = labels[STACK_LABEL];
   if (owner === undefined) {

@@ -1,4 +1,4 @@
-/** Decides which volumes go with a stack. In doubt, a volume stays. Pure. */
+/** Decides which volumes are deleted together with a stack. In case of doubt, a volume is kept. Pure. */
 import type { ServiceSpec, Volume } from '../../proto/types.js';
 import { isNamedAfter } from '../access/volume-owners.js';
 import { STACK_LABEL, STANDBY_STACK_LABEL } from '../labels.js';
@@ -16,17 +16,18 @@ export interface VolumeEvidence {
   specs: readonly ServiceSpec[];
   /** All services of the cluster. */
   live: readonly ServiceSpec[];
-  /** The volumes of the nodes' engines, with the stacks that have created them. */
+  /** The volumes that exist on the nodes' engines, each with the stack in its label. */
   found: readonly (VolumeAt & { stack: string | undefined })[];
+  /** The store's records of volumes. */
   records: readonly Volume[];
-  /** As in PurgeStackResponse. */
+  /** By volume name: another removed stack that needs the volume in case its removal is undone. */
   held: ReadonlyMap<string, string>;
 }
 
 export interface OwnVolumes {
-  /** True copies come last, so that no other copy takes their place. */
+  /** The copies to delete. A volume's true (authoritative) copy comes last, so that no other copy takes its place. */
   copies: VolumeAt[];
-  /** Sentences about the volumes that the stack shares. */
+  /** For each volume that is kept, a sentence with the reason. */
   kept: string[];
 }
 
@@ -47,7 +48,7 @@ export function ownVolumes(stack: string, { specs, live, found, records, held }:
     const creators = labelled.length > 0 ? labelled : recorded.flatMap((record) => record.creator || []);
     const creator = creators.find((one) => one !== stack);
     const holder = held.get(name);
-    // Compose or a user may have made it, without the label.
+    // Compose or a user may have created the volume without the stack's label.
     const isOwn = labelled.includes(stack) || isNamedAfter(name, stack);
     const why = [
       user && `service ${user} uses it`,
@@ -64,7 +65,10 @@ export function ownVolumes(stack: string, { specs, live, found, records, held }:
   return result;
 }
 
-/** Returns each name with the stack whose file defines the volume. An external one has none. */
+/**
+ * Returns the name of each volume that the service mounts, with the stack whose file defines the volume. The stack is
+ * undefined for an external volume.
+ */
 export function mountedVolumes(spec: ServiceSpec): (readonly [name: string, stack: string | undefined])[] {
   const first = firstTaskOf(spec);
   const tasks = Array.from({ length: spec.mode.replicated?.replicas || 1 }, (_, at) => ({ ...first, slot: at + 1 }));

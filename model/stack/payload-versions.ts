@@ -1,4 +1,7 @@
-/** The names and labels of the versions of a stack's secrets and configs. stackfiles/plan/objects.ts makes them. */
+/**
+ * The names and labels of the versions of a stack's secrets and configs: `shop_key`, then `shop_key.v2`, and so on.
+ * stackfiles/plan/objects.ts creates the versions.
+ */
 import { limits } from '../../lib/limits.js';
 
 /** Labels of every version: the name of the first version, and the version's number. */

@@ -1,6 +1,6 @@
 /**
- * If a published port or a route moves from one service of a stack to another, the first must release it before the
- * second can use it. All routes together count as the ports of the proxies.
+ * Orders the changes of a deploy so that a service releases a published port or a route before another service takes it
+ * over. Any route also counts as a use of the proxy's ports.
  */
 import { swarmError } from '../../lib/errors.js';
 import type { PortConfig, Route, Service, ServiceSpec } from '../../proto/types.js';
@@ -14,9 +14,9 @@ export interface Changed {
 }
 
 /**
- * Sorts each service after those whose ports it takes over, and keeps the order otherwise. A service that moves forward
- * takes its dependencies with it: its update waits for them, and the service that gets the port may wait for that
- * update. Throws PORTS_SWAPPED, ROUTES_SWAPPED.
+ * Sorts each service after the services whose ports it takes over, and otherwise keeps the order. A service that moves
+ * forward takes its dependencies with it: its update waits for them, and the service that gets the port may wait for
+ * that update. Throws PORTS_SWAPPED, ROUTES_SWAPPED.
  */
 export function portsFreedFirst<T extends Changed>(all: readonly T[]): T[] {
   const givers = all.filter(givesUp);
@@ -28,7 +28,7 @@ export function portsFreedFirst<T extends Changed>(all: readonly T[]): T[] {
     const earlier = spec.depends_on.map(({ service }) => places.get(service) ?? own).filter((place) => place < own);
     return earlier.sort((a, b) => a - b).flatMap((place) => all[place] ?? []);
   };
-  /** Whether `one` must follow a service in `path` because of a port. */
+  /** Whether `change` must follow a service in `path` because of a port. */
   const comesAfter = (one: T, path: readonly T[], seen = new Set<T>()): boolean => {
     if (path.includes(one)) return true;
     if (seen.has(one)) return false;
@@ -55,9 +55,9 @@ export function portsFreedFirst<T extends Changed>(all: readonly T[]): T[] {
 }
 
 /**
- * While an update may roll back, its service keeps the ports that it gives up. So a service that takes one over waits
- * until the update has ended, unless the update itself waits for this service. Returns by name for whom each of
- * `ordered` waits.
+ * Returns, by service name, the services whose updates must finish before that service is changed. While an update may
+ * still roll back, its service keeps the ports that it releases. So the service that takes over such a port waits for
+ * the update, unless the update itself depends on that service.
  */
 export function portGivers(ordered: readonly Changed[]): Map<string, string[]> {
   const specs = new Map(ordered.map(({ spec }) => [spec.name, spec]));
@@ -74,7 +74,7 @@ export function portGivers(ordered: readonly Changed[]): Map<string, string[]> {
 
 const givesUp = (one: Changed): boolean => portsGivenUp(one).length > 0 || routesGivenUp(one).size > 0;
 
-/** Whether `one` needs a port or a route that `giver` releases. */
+/** Whether the first service needs a port or a route that `releaser` releases. */
 function takesFrom({ spec }: Changed, giver: Changed): boolean {
   const [ports, routes] = [portsGivenUp(giver), routesGivenUp(giver)];
   const freed = byNumber(ports);
@@ -100,14 +100,14 @@ function portsGivenUp({ current, spec }: Changed): PortConfig[] {
   return before.filter((port) => !kept.get(port.published_port)?.some((other) => overlap(port, other)));
 }
 
-/** A range may have thousands of ports. */
+/** An index is needed, since a port range may have thousands of ports. */
 function byNumber(ports: readonly PortConfig[]): Map<number, PortConfig[]> {
   const found = new Map<number, PortConfig[]>();
   for (const port of ports) found.set(port.published_port, [...(found.get(port.published_port) ?? []), port]);
   return found;
 }
 
-/** Whether both are the same port at a common address. */
+/** Whether `a` and `b` are the same port on a common host address. */
 function overlap(a: PortConfig, b: PortConfig): boolean {
   if (a.protocol !== b.protocol || a.published_port !== b.published_port) return false;
   return a.host_ip === '' || b.host_ip === '' || a.host_ip === b.host_ip;

@@ -1,20 +1,20 @@
-/** The parts of a task's specification that matter to a container that already runs. Pure. */
+/** Normalizes a task's specification for comparison, by removing what does not matter to a running container. Pure. */
 import { makeDnsConfig, makePrivileges } from '../../proto/blank.js';
 import type { DnsConfig } from '../../proto/gen/swarm/v1/DnsConfig.js';
 import type { Privileges } from '../../proto/gen/swarm/v1/Privileges.js';
 import { sameMessage } from '../../proto/objects.js';
 import type { TaskSpec } from '../../proto/types.js';
 
-/** Created on first use: commands that list services load this file but never need them. */
+/** Created lazily: commands that list services load this file, but never need these two values. */
 let emptyPrivileges: Privileges | undefined;
 let emptyDns: DnsConfig | undefined;
 const noPrivileges = (): Privileges => (emptyPrivileges ??= makePrivileges());
 const noDns = (): DnsConfig => (emptyDns ??= makeDnsConfig());
 
 /**
- * Returns the specification without the registry's credentials, which are for the next pull, and without empty
- * privileges and DNS settings. Some clients always send these, others never: "docker stack deploy" leaves the DNS
- * settings out, and "docker service scale" adds empty ones.
+ * Returns the specification without the registry's credentials, which only matter for the next image pull, and without
+ * empty privileges and DNS settings. Some clients always send such empty settings, and others never do: "docker stack
+ * deploy" leaves the DNS settings out, and "docker service scale" adds empty ones.
  */
 export function meaningOf(spec: TaskSpec): TaskSpec {
   const { container_spec: container } = spec;

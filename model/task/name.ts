@@ -11,6 +11,9 @@ export function taskName({ service_name, slot, node_id, run }: Named): string {
 /** Returns `web.2.<task id>`, as Docker names the container. */
 export const containerName = (task: Named & Pick<Task, 'id'>): string => `${taskName(task)}.${task.id}`;
 
-/** All names of a task begin with that of its service. This test spares a search from making them for every task. */
+/**
+ * A cheap test of whether `ref` can be a name of the task: all of a task's names begin with its service's name. With
+ * this test, a search need not format the names of every task.
+ */
 export const mayName = (ref: string, { service_name }: Pick<Task, 'service_name'>): boolean =>
   ref.startsWith(service_name);

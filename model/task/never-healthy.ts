@@ -1,7 +1,10 @@
 import type { Task } from '../../proto/types.js';
 import { taskReason } from '../reasons.js';
 
-/** Whether the task has failed by its health check before its engine called it healthy. It may have needed more time. */
+/**
+ * Whether the task failed its health check without ever having been reported healthy by the engine. Such a task may
+ * just have needed more time to start.
+ */
 export const wasNeverHealthy = ({ status, running_since }: Task): boolean =>
   (running_since === '' || status.unconfirmed) && status.state === 'failed' && taskReason(status) === 'unhealthy';
 

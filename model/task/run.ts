@@ -1,5 +1,8 @@
 import type { Task } from '../../proto/types.js';
 
-/** Returns the id of the service whose settings the task has. The task of `swarm run` does not belong to it. */
+/**
+ * Returns the id of the service that the task's settings come from. A one-off task of `swarm run` copies the settings
+ * of a service, but does not belong to that service.
+ */
 export const sourceOf = ({ run, service_id }: Pick<Task, 'service_id'> & Partial<Pick<Task, 'run'>>): string =>
   run?.service_id ?? service_id;

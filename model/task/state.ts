@@ -1,7 +1,7 @@
 import { assert } from '../../lib/assert.js';
 import type { Task, TaskState } from '../../proto/types.js';
 
-/** The order of Task.State. A test compares it with objects.proto. */
+/** The order of the values of Task.State. A test compares this table with objects.proto. */
 export const TASK_STATE_ORDER = {
   new: 0,
   pending: 64,
@@ -28,23 +28,25 @@ export const isAfter = (a: TaskState, b: TaskState): boolean => compareStates(a,
 export const isAtLeast = (a: TaskState, b: TaskState): boolean => compareStates(a, b) >= 0;
 
 /**
- * Whether the state is past `running`: the container has ended or will never start, and the task cannot run any more.
+ * Whether the state is past `running`: the container has exited or will never start, and the task cannot run any more.
  */
 export const isTerminal = (state: TaskState): boolean => isAfter(state, 'running');
 
-/** Whether the orchestrator still wants the task, as `ready` or `running`. Any other task has ended, or must end. */
+/** Whether the task's desired state is `ready` or `running`. Any other task has terminated, or must be stopped. */
 export const isWanted = ({ desired_state }: Pick<Task, 'desired_state'>): boolean => !isAfter(desired_state, 'running');
 
-/** Whether the task takes up room on its node. It does until its container has ended, whatever its desired state is. */
+/**
+ * Whether the task uses resources on its node. It does until its container has exited, whatever its desired state is.
+ */
 export function occupies(task: Task): boolean {
   return task.node_id !== '' && isAtLeast(task.status.state, 'assigned') && !isAfter(task.status.state, 'running');
 }
 
-/** Whether a task reaches this state by itself, without an order to stop. */
+/** Whether this is a terminal state that a task reaches by itself, without being told to stop. */
 export const isOwnEnd = (state: TaskState): boolean =>
   state === 'complete' || state === 'failed' || state === 'rejected';
 
-/** States move forward only. */
+/** Asserts that a task's state does not move backward. */
 export function assertForward(from: TaskState, to: TaskState): void {
   assert(isAtLeast(to, from), `a task went back from ${from} to ${to}`);
 }

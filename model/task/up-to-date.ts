@@ -1,6 +1,7 @@
 /**
- * Decides whether a task runs what its service asks for. The orchestrator replaces the tasks that do not, and a verdict
- * waits for those that do. If the two disagreed, a deploy would wait for ever.
+ * Decides whether a task matches the current specification of its service. The orchestrator replaces outdated tasks,
+ * and the convergence check waits for up-to-date ones. Both use this file: if they disagreed, a deploy would wait
+ * forever.
  */
 import { makeRestartPolicy } from '../../proto/blank.js';
 import { sameMessage } from '../../proto/objects.js';
@@ -16,8 +17,8 @@ export interface Nodes {
 }
 
 /**
- * Whether the task may stay. If only the placement has changed, it stays on a node that meets the new one (as in
- * swarmkit's IsTaskDirty). Every change of a job starts a new run.
+ * Whether the task needs no replacement. If only the placement has changed, a task is up to date as long as its node
+ * satisfies the new placement (as in swarmkit's IsTaskDirty). Every change of a job starts a new run.
  */
 export function isUpToDate(task: Task, service: Service, nodes: Nodes): boolean {
   if (isJob(service)) return isOfCurrentRun(task, service);
@@ -27,22 +28,23 @@ export function isUpToDate(task: Task, service: Service, nodes: Nodes): boolean 
   return node !== undefined && fitsPlacement(node, service);
 }
 
-/** Whether the task has the container that the service asks for, on whichever node and in whichever run. */
+/** Whether the task's container matches the service's specification, ignoring the placement and the run of a job. */
 export const hasPresentContainer = (task: Task, service: Service): boolean =>
   differenceOf(task, service) !== 'container';
 
 type Difference = 'none' | 'placement' | 'container';
 
 /**
- * All tasks with the same `spec_version` have the same spec and ports, so these are compared once for each version.
- * That does not hold for `route_ports`, which follow the service while a task is wanted.
+ * All tasks with the same `spec_version` have the same spec and ports, so the result is cached for each version.
+ * `route_ports` cannot be cached: they are updated from the service as long as a task is desired to run.
  */
 const differences = new WeakMap<Service, Map<number, Difference>>();
 
 function differenceOf(task: Task, service: Service): Difference {
   const version = task.spec_version.index;
   if (version === service.spec_version.index) return 'none';
-  // The container does not publish mesh ports or routes. It only needs an attachment to the mesh's network.
+  // The container does not publish mesh ports or routes. It only needs an attachment to the network of the routing
+  // mesh.
   if (isInMesh(task) !== usesMesh(service.spec) || formerPort(task, service.spec) !== undefined) return 'container';
   const known = differences.get(service) ?? new Map<number, Difference>();
   differences.set(service, known);
@@ -61,8 +63,9 @@ function compareSpecs(task: Task, { spec }: Service): Difference {
 }
 
 /**
- * A task without a restart policy stays if its service only asks that exit code 0 be the end, as `restart: "no"` does.
- * It may never exit. If it does, its successor has the policy.
+ * Returns the task's spec with the service's restart policy, if the task has no policy and the service has only added
+ * "do not restart after exit code 0", as `restart: "no"` does. That change needs no replacement: the task may never
+ * exit, and if it does, its successor gets the policy.
  */
 function withPolicyOf({ restart_policy: policy }: TaskSpec, made: TaskSpec): TaskSpec {
   if (made.restart_policy !== null || policy === null) return made;

@@ -1,11 +1,11 @@
 /**
- * Finds errors in a template without running it: fields that no task has. `with` and `range` change the meaning of the
- * dot, so its fields are not checked there.
+ * Finds references to unknown fields in a Go template, without running it. `with` and `range` change the meaning of the
+ * dot, so fields of the dot are not checked inside them.
  */
 import { TemplateFault } from './fault.js';
 import type { Node, Operand, Pipeline } from './parse.js';
 
-/** The known fields by name. `undefined`: any name may follow. */
+/** The known fields by name. A value of `undefined` allows any nested field. */
 export interface Shape {
   readonly [field: string]: Shape | undefined;
 }
@@ -17,7 +17,7 @@ export const SHAPE: Shape = {
   Task: { ID: {}, Name: {}, Slot: {} },
 };
 
-/** Throws TemplateFault. */
+/** Throws TemplateError. */
 export function checkFields(nodes: readonly Node[], root: Shape, dot: Shape | undefined): void {
   const ofPipeline = ({ commands }: Pipeline): void => {
     for (const command of commands) for (const operand of command) ofOperand(operand);

@@ -25,8 +25,8 @@ export function templateContext(
 }
 
 /**
- * Returns a text of the task's specification as its node expands it. Returns undefined if that cannot be known: the
- * node then refuses the task with the reason.
+ * Expands the templates in a text of the task's specification, as the node would. Returns undefined if the node is
+ * unknown or the expansion fails; the node then rejects the task with the reason.
  */
 export function expandedOn(node: Node | undefined, task: Task, text: string): string | undefined {
   if (!text.includes('{{')) return text;

@@ -1,18 +1,21 @@
-/** Runs a parsed template. Pure: it only sees the context and the functions that it is given. */
+/**
+ * Evaluates a parsed Go template. Pure: it only sees the context and the functions that it is given. Parameters named
+ * `at` are offsets in the template's source, for error messages.
+ */
 import { limits } from '../../lib/limits.js';
 import { TemplateFault } from './fault.js';
 import { isList, show, truth, type TemplateFunction, type Value } from './functions.js';
 import type { Command, Node, Operand, Pipeline } from './parse.js';
 
 /**
- * Characters that the functions and conditions of one expansion may read. A single step can read a long text, or list
- * the keys of a large map, and a loop can repeat that.
+ * How many characters the functions and conditions of one expansion may read. A limit on steps is not enough: a single
+ * step can read a long text or list the keys of a large map, and a loop can repeat that.
  */
 const READ_MAX = 16 * limits.template_output_max;
 /** Listing one key of a map takes as long as reading about this many characters. */
 const KEY_COST = 32;
 
-/** Variables of nested scopes. Inner ones see the outer. */
+/** The variables of nested scopes, outermost first. */
 type Scope = Map<string, Value>[];
 
 /** Returns a value for the field `name` that `holder` lacks. */
@@ -23,7 +26,7 @@ const refuse: Missing = (name, _, at) => {
   throw new TemplateFault(at, `can't evaluate field ${name}`);
 };
 
-/** Throws TemplateFault. */
+/** Throws TemplateError. */
 export function evaluate(
   nodes: readonly Node[],
   root: Value,
@@ -157,14 +160,17 @@ class Evaluation {
   }
 }
 
-/** Whether `and` or `or` ends with this argument. Like Go, evaluates no later ones, which may depend on it. */
+/**
+ * Whether `and` or `or` short-circuits at this argument. As in Go, later arguments are not evaluated, since they may
+ * depend on this one.
+ */
 const decides = (name: string, value: Value): boolean =>
   (name === 'and' && !truth(value)) || (name === 'or' && truth(value));
 
 /** Whether the function is called as `.Name`. Its first argument is the value of the dot. */
 const isMethod = (name: string): boolean => name.startsWith('.');
 
-/** Sets a variable. Returns false if it must exist already, and does not. */
+/** Declares or assigns a variable. Returns false for an assignment to an undeclared variable. */
 function set(scope: Scope, name: string, value: Value, declares: boolean): boolean {
   const variables = declares ? scope.at(-1) : scope.findLast((known) => known.has(name));
   variables?.set(name, value);

@@ -1,9 +1,10 @@
 /**
- * An error in a template, with its position. The message contains no more of the template than a name,
- * since its text may be a secret.
+ * An error in a template, with its position. The template's text may be a secret, so the message quotes at most a name
+ * from it.
  */
 export class TemplateFault extends Error {
   override readonly name = 'TemplateFault';
+  /** The offset in the template's source. */
   readonly at: number;
 
   constructor(at: number, detail: string) {

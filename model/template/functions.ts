@@ -1,5 +1,6 @@
 /**
- * The functions of text/template that templates may call (not: html, js, urlquery, slice, call), and Docker's `join`.
+ * The functions that templates may call: those of Go's text/template (except html, js, urlquery, slice and call), and
+ * Docker's `join`. Parameters named `at` are offsets in the template's source, for error messages.
  */
 import { limits } from '../../lib/limits.js';
 import { TemplateFault } from './fault.js';
@@ -46,7 +47,7 @@ export const text = (value: Value, at: number): string => {
 
 /**
  * Joins the texts of the items. Throws as soon as the result is too long, since a template can double a text many
- * times, and name it many times in one call.
+ * times, and pass it many times in one call.
  */
 function joined<T>(items: readonly T[], textOf: (item: T, i: number) => string, separator: string, at: number): string {
   let length = 0;
@@ -86,7 +87,7 @@ function itemOf(list: readonly Value[], key: Value, at: number): Value {
 }
 
 export const BUILTINS: Readonly<Record<string, TemplateFunction>> = {
-  // If no argument decides, the index is -1, and the result is the last one.
+  // If no argument short-circuits, the index is -1, which selects the last argument.
   and: (args) => args.at(args.findIndex((value) => !truth(value))) ?? null,
   or: (args) => args.at(args.findIndex(truth)) ?? null,
   not: ([value = null]) => !truth(value),

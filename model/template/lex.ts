@@ -1,11 +1,13 @@
-/** Splits a template's text into pieces: the text between the actions, and the tokens of each action. */
+/**
+ * Splits a Go template into pieces: the literal text between the actions ("{{ … }}"), and the tokens of each action.
+ */
 import { limits } from '../../lib/limits.js';
 import { TemplateFault } from './fault.js';
 
 export type Token =
   | { kind: 'word'; text: string } // if, else, end, functions, true, false, nil
-  | { kind: 'field'; text: string } // ".Name", without the point; "" is a lone point
-  | { kind: 'variable'; text: string } // "$x", without the sign; "" is "$"
+  | { kind: 'field'; text: string } // ".Name" without the dot; "" is a lone dot
+  | { kind: 'variable'; text: string } // "$x" without the "$"; "" is a lone "$"
   | { kind: 'string'; text: string }
   | { kind: 'number'; value: number }
   | { kind: 'sign'; text: string }; // | ( ) , := =
@@ -23,7 +25,9 @@ const COMMENT = /^\s*\/\*[^]*?\*\/(?=(?:[ \t\r\n]-)?\}\})/;
 const TOKEN =
   /(\s+)|(:=|[|(),=])|\.([A-Za-z_][A-Za-z0-9_]*)?|\$([A-Za-z0-9_]*)|([A-Za-z_][A-Za-z0-9_]*)|([+-]?\d+(?:\.\d+)?)|("(?:[^"\\\n]|\\.)*")|`([^`]*)`/y;
 
-/** `only`: the positions at which an action may begin, in order. Other braces are then text. */
+/**
+ * `actionStarts` lists the only positions at which an action may begin, in order. Other braces are then literal text.
+ */
 export function lex(source: string, only?: readonly number[]): Piece[] {
   const pieces: Piece[] = [];
   let at = 0;
@@ -75,7 +79,7 @@ function closeAt(source: string, at: number): RegExpExecArray | null {
 const leadingSpace = (source: string, from: number): number =>
   /^\s?/.exec(source.slice(from, from + 1))?.[0].length ?? 0;
 
-/** `end` is the start of the closing mark, including its white space if it trims. */
+/** `end` is the start of the closing delimiter, including its white space if it trims. */
 function tokens(source: string, from: number): { tokens: Placed[]; end: number } {
   const found: Placed[] = [];
   let at = from;

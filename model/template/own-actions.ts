@@ -1,27 +1,27 @@
 /**
- * Tells our templates from those of other programs. Many take settings such as "{{ year }}" or "{{.Name}}", which must
- * reach them as written. One value may have both kinds.
+ * Distinguishes our template actions from those meant for other programs. Many programs take settings such as "{{ year
+ * }}" or "{{.Name}}", which must reach them unchanged. One value may contain both kinds.
  */
 import { nearest } from '../../lib/suggestion.js';
 import { checkFields, SHAPE } from './check.js';
 import { TemplateFault } from './fault.js';
 import { parse } from './parse.js';
 
-/** From "{{" up to "}}" or the next "{{". Every part matches without going back, so the time is linear. */
+/** From "{{" up to "}}" or the next "{{". The pattern never backtracks, so matching takes linear time. */
 const ACTION = /\{\{(?!\{)((?:[^"`{}]+|"(?:[^"\\\n]|\\.)*"?|`[^`]*`?|\{(?!\{)|\}(?!\}))*)/g;
 const QUOTED = /"(?:[^"\\\n]|\\.)*"?|`[^`]*`?/g;
-/** The documented way to write braces. */
+/** The documented way to write literal braces: {{"{{"}}. */
 const ESCAPE = /^-?\s*["`](?:\{\{|\}\})/;
 const KEYWORD = /^-?\s*(if|with|range|else|end)\b/;
 const VARIABLE = /\$\w+/g;
 const DECLARED = /\$\w+(?=\s*(?:,\s*\$\w+\s*)?:=)/g;
-/** A chain of names with the sign before it, such as "$.Task.Slot". */
+/** A chain of field names with its leading "$" or ".", such as "$.Task.Slot". */
 const CHAIN = /[\w$.)]+/g;
 
 /**
- * Returns undefined if the whole text is a valid template of ours. Otherwise returns the positions of the actions that
- * name a value of the task, even misspelled, and of those that belong to them: their `else` and `end`, and the uses of
- * their variables.
+ * Returns undefined if the whole text is a valid template of ours. Otherwise returns the positions of our actions:
+ * those that refer to a value of the task (even if misspelled), their `else` and `end`, and the uses of their
+ * variables.
  */
 export function ownActions(text: string, functions: ReadonlySet<string>): readonly number[] | undefined {
   const actions = Array.from(text.matchAll(ACTION), ({ index: at, 1: inside = '' }) => {
@@ -65,7 +65,7 @@ function isValid(text: string, functions: ReadonlySet<string>): boolean {
   }
 }
 
-/** Whether the chain begins with ".Service", ".Node" or ".Task", or is a slip such as "Task.Slot" or ".Taks.slot". */
+/** Whether the chain begins with ".Service", ".Node" or ".Task", or is a typo such as "Task.Slot" or ".Taks.slot". */
 function namesContext(chain: string): boolean {
   const [, dot, root = '', field = ''] = /^(\$?\.)?(\w+)(?:\.(\w+))?/.exec(chain) ?? [];
   const isRoot = Object.hasOwn(SHAPE, root);

@@ -1,6 +1,6 @@
 /**
- * Parses a template's pieces into a tree. The grammar is that of Go's text/template, without
- * `define`, `template` and `block`.
+ * Parses a template into a syntax tree. The grammar is that of Go's text/template, without `define`, `template` and
+ * `block`. Fields named `at` are offsets in the template's source, for error messages.
  */
 import { limits } from '../../lib/limits.js';
 import { TemplateFault } from './fault.js';
@@ -33,7 +33,10 @@ const BRANCHES: readonly string[] = ['if', 'with', 'range'] satisfies Branch[];
 const isBranch = (word: string): word is Branch => BRANCHES.includes(word);
 const isSign = (token: Placed | undefined, text: string): boolean => token?.kind === 'sign' && token.text === text;
 
-/** Throws TemplateFault. `functions`: names of the functions that may be called. `only`: see `lex`. */
+/**
+ * Throws TemplateError. `functions` are the names of the functions that may be called. For `actionStarts`, see
+ * `lexTemplate`.
+ */
 export function parse(source: string, functions: ReadonlySet<string>, only?: readonly number[]): readonly Node[] {
   const parser = new Parser(lex(source, only), functions);
   return parser.parse();
@@ -62,7 +65,7 @@ class Parser {
     return nodes;
   }
 
-  /** Parses up to the `end` or `else` that closes this list, and returns the tokens of that. */
+  /** Parses up to the `end` or `else` that closes this list, and returns that action's tokens as `end`. */
   #list(): { nodes: Node[]; end?: readonly Placed[] } {
     const nodes: Node[] = [];
     for (let piece = this.#pieces[this.#next]; piece; piece = this.#pieces[this.#next]) {

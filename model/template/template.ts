@@ -1,8 +1,8 @@
 /**
- * Templates in the language of Go's text/template, with the parts that Docker allows in a service's
- * specification and in templated secrets and configs (docker service create, "Create services using templates").
- * Control checks them before they are stored, and the agent expands them for each task. A template has no side
- * effects, and can only read its context.
+ * Templates in the language of Go's text/template, with the parts that Docker allows in a service's specification and
+ * in templated secrets and configs (docker service create, "Create services using templates"). Managers validate them
+ * before they are stored, and the agent expands them for each task. A template has no side effects, and can only read
+ * its context.
  */
 import { swarmError } from '../../lib/errors.js';
 import { checkFields, SHAPE } from './check.js';
@@ -25,8 +25,8 @@ export interface TemplateContext {
 export type TemplateKind = 'spec' | 'payload';
 
 /**
- * What a payload may request by name: a variable of the task ("" if it has none), a secret or config by its file's
- * name.
+ * What a templated secret or config may look up by name: an environment variable of the task ("" if it has none), a
+ * secret or config by its file's name.
  */
 export interface PayloadFunctions {
   env: (name: string) => string;
@@ -41,10 +41,13 @@ const NAMES: Record<TemplateKind, ReadonlySet<string>> = {
   payload: new Set([...Object.keys(BUILTINS), ...PAYLOAD_FUNCTIONS]),
 };
 
-/** In a specification, the templates of other programs are text. A secret or config has asked to be a template. */
+/**
+ * In a specification, actions that are meant for other programs stay literal text. A secret or config is parsed
+ * strictly, since it has opted in to templating.
+ */
 const parseValue = (text: string): readonly Node[] => parse(text, NAMES.spec, ownActions(text, NAMES.spec));
 
-/** Explains how to keep braces: another program's template may look like one of ours. */
+/** Explains how to write literal braces: another program's template may look like one of ours. */
 const BRACES = '. For the text "{{" itself, write {{"{{"}}';
 
 /**
@@ -62,8 +65,8 @@ export function expandTemplate(text: string, context: TemplateContext, what = 't
 }
 
 /**
- * Returns the data of a secret or config for one task. Throws INVALID_TEMPLATE, whose message contains
- * nothing of the data but names.
+ * Returns the data of a secret or config for one task. Throws INVALID_TEMPLATE, whose message quotes at most names from
+ * the data.
  */
 export function expandPayload(text: string, context: TemplateContext, payload: PayloadFunctions, what: string): string {
   const named = Object.fromEntries(PAYLOAD_FUNCTIONS.map((name) => [name, byName(name, payload[name])]));
@@ -77,7 +80,9 @@ export function checkContainerTemplates(spec: ContainerSpec): void {
     return text;
   });
 }
-/** Does the same for one value, such as that of a variable. */
+/**
+ * Throws INVALID_TEMPLATE if one value of a specification, such as an environment variable, has an invalid template.
+ */
 export function checkContainerTemplate(text: string, what: string): void {
   if (text.includes('{{')) explained(text, what, () => checkFields(parseValue(text), SHAPE, SHAPE), BRACES);
 }
@@ -87,11 +92,11 @@ export function firstTemplateAt(text: string): number {
   const own = at < 0 ? undefined : ownActions(text, NAMES.spec);
   return own ? (own[0] ?? -1) : at;
 }
-/** Whether a value in the specification has braces that stay text. */
+/** Whether a value in the specification has braces that are meant for another program, and stay literal text. */
 export function hasForeignTemplate(spec: ContainerSpec): boolean {
   return someValue(spec, (text) => ownActions(text, NAMES.spec) !== undefined);
 }
-/** Whether a template in the specification may have another result on another node. */
+/** Whether a template in the specification may expand differently on different nodes. */
 export function differsByNode(spec: ContainerSpec): boolean {
   return someValue(spec, (text) => text.includes('Node'));
 }
@@ -103,7 +108,9 @@ export function expandContainerSpec(spec: ContainerSpec, context: TemplateContex
   return mapTemplates(spec, (text, what) => expandTemplate(text, context, what));
 }
 
-/** Whether a value with braces passes the test. The scheduler asks for each task, and most have no braces at all. */
+/**
+ * Whether a value with braces passes the test. The scheduler calls this for each task, and most have no braces at all.
+ */
 function someValue(spec: ContainerSpec, test: (text: string) => boolean): boolean {
   if (spec.mounts.length === 0 && ![spec.hostname, ...spec.env].some((text) => text.includes('{{'))) return false;
   let isFound = false;

@@ -1,12 +1,17 @@
-/** Finds what was changed before a failure, the nearest relations first. It never claims that a change is the cause. */
+/**
+ * Finds the changes in the timeline that preceded a failure, the most closely related first. It never claims that a
+ * change is the cause.
+ */
 import type { ServiceSpec } from '../../proto/types.js';
 import type { EntryType, TimelineEntry } from './types.js';
 
-/** How a change is related to a failure, from near to far. */
+/**
+ * How a change is related to a failure, from closest to most distant. `payload` is a secret or config of the service.
+ */
 export const RELATIONS = ['service', 'payload', 'dependency', 'node', 'stack', 'other'] as const;
 export type Relation = (typeof RELATIONS)[number];
 
-/** The names of what a failure may depend on. "": none. */
+/** The names of the objects that a failure may depend on. An empty string means none. */
 export interface Surroundings {
   service: string;
   stack: string;
@@ -16,7 +21,7 @@ export interface Surroundings {
   dependencies: string[];
 }
 
-/** `spec`: that of the failure's service, unless it has been removed. */
+/** `spec` is the spec of the failed service, or undefined if the service has been removed. */
 export function surroundingsOf(
   { service, stack, node }: Pick<TimelineEntry, 'service' | 'stack' | 'node'>,
   spec: ServiceSpec | undefined,
@@ -32,7 +37,7 @@ export function surroundingsOf(
   };
 }
 
-/** The types that can make something fail. The others only tell how something went on. */
+/** The entry types that can make something fail. The other types only report progress or results. */
 export const CAUSES: readonly EntryType[] = [
   'service.created',
   'service.updated',
@@ -77,7 +82,10 @@ export interface Suspect {
   entry: TimelineEntry;
 }
 
-/** Returns the latest few of each relation. `entries`: of the types in CAUSES, in any order, and possibly twice. */
+/**
+ * Returns the latest few changes of each relation before the entry `failureKey`. `entries` must have the types in
+ * POSSIBLE_CAUSE_TYPES, and may be unsorted or contain duplicates.
+ */
 export function changesBefore(key: string, around: Surroundings, entries: readonly TimelineEntry[]): Suspect[] {
   const suspects = [...new Map(entries.map((entry) => [entry.key, entry])).values()]
     .filter((entry) => entry.key < key)

@@ -3,7 +3,9 @@ import type { Difference } from '../words/differences.js';
 
 const VALUE_WIDTH = 60;
 
-/** Returns a difference with values that fit on one line, unless those would look the same. */
+/**
+ * Shortens the old and new value of a difference so that they fit on one line, unless they would then look the same.
+ */
 export function briefly(difference: Difference): Difference {
   const { key } = difference;
   const short = (value: string | null): string | null =>

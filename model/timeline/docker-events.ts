@@ -1,4 +1,4 @@
-/** The events that Docker's clients expect: one for each write of the five kinds that Docker reports. */
+/** Builds the events that Docker's clients expect: one for each write of a service, node, network, secret or config. */
 import type { Config, Network, Node, Secret, Service } from '../../proto/types.js';
 import { dockerUpdateState } from '../service/canary.js';
 import type { TimelineEntry } from './types.js';
@@ -11,7 +11,7 @@ export interface Face {
   type: string;
   id: string;
   name: string;
-  /** The event of an update shows these with their old and new value. */
+  /** The event of an update shows these attributes with their old and new value. */
   changing: Readonly<Attributes>;
 }
 
@@ -43,7 +43,7 @@ export function faceOfNode({ id, spec, description, status, certificate, manager
   return { type: 'node', id, name: spec.name || (description?.hostname ?? ''), changing };
 }
 
-/** `old`: the object before an update. */
+/** For an update, `old` is the object before it. */
 export function dockerEvent(action: string, now: Face, old?: Face): DockerEvent {
   const { type, id, name } = now;
   return { type, action, id, attributes: { name, ...(old && changesOf(old, now)) } };
@@ -51,7 +51,10 @@ export function dockerEvent(action: string, now: Face, old?: Face): DockerEvent 
 
 const UPDATE_STATE = 'updatestate';
 
-/** Returns attributes such as "replicas.old" and "replicas.new". Leaves out new ones, except the update state. */
+/**
+ * Returns attributes such as "replicas.old" and "replicas.new". Omits attributes that had no old value, except the
+ * update state.
+ */
 function changesOf(old: Face, now: Face): Attributes {
   const changes = Object.entries(now.changing).flatMap(([key, value]) => {
     const was = old.changing[key];

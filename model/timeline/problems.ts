@@ -1,8 +1,8 @@
-/** Which entries remain when a user asks for problems only. */
+/** Selects the timeline entries to show when a user asks for problems only. */
 import { toneOf } from './sentences.js';
 import type { EntryType, TimelineEntry } from './types.js';
 
-/** These tell why a problem began, that it is over, or that one may be missing. */
+/** These entries show why a problem began, that it is over, or that the entry of a problem may be missing. */
 const COMPANIONS: ReadonlySet<string> = new Set<EntryType>([
   'task.last_lines',
   'node.back',

@@ -1,4 +1,7 @@
-/** One sentence for each type of entry. They contain users' text, so whoever shows them must escape them. */
+/**
+ * Describes each type of timeline entry in one sentence. An entry's `facts` are its details, as strings by key (see
+ * types.ts). The sentences contain users' text, so callers must escape them for display.
+ */
 import { parseTime } from '../../lib/clock.js';
 import { someOf } from '../../lib/some-of.js';
 import { formatDuration } from '../../lib/units.js';
@@ -7,19 +10,19 @@ import type { EntryType, TimelineEntry } from './types.js';
 
 type Sentence = (entry: TimelineEntry) => string;
 
-/** Returns the sentence without a full stop. It may begin with a name, so it has no capital letter either. */
+/** Returns the sentence without a full stop. It may begin with a name, so it is not capitalized either. */
 export function sentenceOf(entry: TimelineEntry): string {
   const sentence = Object.hasOwn(SENTENCES, entry.type) ? SENTENCES[entry.type as EntryType] : unknown;
   return sentence(entry);
 }
 
-/** `bad`: something went wrong. `good`: it is over, or has ended well. */
+/** `bad`: something went wrong. `good`: a problem is over, or something has succeeded. */
 export type Tone = 'bad' | 'good' | 'plain';
 
 export function toneOf({ type, facts }: TimelineEntry): Tone {
   const isWanted = Boolean(facts['left']) || (type === 'update.rollback_started' && facts['reason'] === 'in_progress');
   if (BAD.has(type) && !isWanted) return 'bad';
-  // That the way back has worked does not make the deploy a success.
+  // A successful automatic rollback does not make the deploy a success.
   return GOOD.has(type) && !facts['automatic'] ? 'good' : 'plain';
 }
 
@@ -201,7 +204,7 @@ const did = (e: TimelineEntry, verb: string, object = thing(e)): string =>
   e.author ? `${e.author} ${verb} ${object}` : `${object} was ${verb}`;
 
 const why = (e: TimelineEntry): string => (fact(e, 'message') ? `: ${fact(e, 'message')}` : '');
-/** The usual message would only repeat the sentence. */
+/** For a failed task, the stored message would only repeat the sentence. */
 const whyHalted = (e: TimelineEntry): string => (fact(e, 'reason') === 'task_failed' ? ': a task has failed' : why(e));
 const fromTo = (e: TimelineEntry): string => `from ${fact(e, 'from')} to ${fact(e, 'to')}`;
 const onNode = ({ node }: TimelineEntry): string => (node ? ` on ${node}` : '');
@@ -209,7 +212,7 @@ const times = ({ repeats }: TimelineEntry): string => (repeats > 0 ? ` ${repeats
 const signed = (e: TimelineEntry): string => `from ${fact(e, 'issuer')}, valid until ${fact(e, 'until').slice(0, 10)}`;
 const restored = (e: TimelineEntry): string => (fact(e, 'restores') ? ` to revision ${fact(e, 'restores')}` : '');
 
-/** Returns "4m12s", or "" if that is not known. */
+/** Returns "4m12s", or "" if either time is unknown. */
 function between(from: string, to: string): string {
   const seconds = Math.round((parseTime(to) - parseTime(from)) / 1000);
   return seconds > 0 ? formatDuration(seconds * 1e9) : '';
@@ -256,7 +259,7 @@ function grantRemoved(e: TimelineEntry): string {
   return e.author ? did(e, 'ended', what) : `${what} expired`;
 }
 
-/** By the actions of engine/audited-calls.ts. */
+/** Keyed by the actions in engine/audited-calls.ts. */
 const VISITS: Readonly<Record<string, string>> = {
   exec: 'ran a command in',
   terminal: 'opened a terminal in',

@@ -1,11 +1,17 @@
-/** Arranges entries for people: a deploy is one item, repeats are one item, and a failure has its last lines. */
+/**
+ * Groups timeline entries into items for display: a deploy with its steps is one item, repeats of an entry are one
+ * item, and a failure includes its last log lines.
+ */
 import { HOUR, parseTime, type Millis } from '../../lib/clock.js';
 import type { EntryType, TimelineEntry } from './types.js';
 
 export interface Item {
-  /** With `repeats` and `last_time` of all that are folded into it, and the latest `log_lines` of a failure. */
+  /**
+   * Includes the `repeats` and `last_time` of all entries that are folded into it, and the latest `log_lines` of a
+   * failure.
+   */
   entry: TimelineEntry;
-  /** Of a deploy: what it did to its services, their failures meanwhile, and its end. */
+  /** For a deploy: its changes to services, their failures during the deploy, and its result. */
   parts: Item[];
 }
 
@@ -17,19 +23,19 @@ const REPEATING: ReadonlySet<string> = new Set<EntryType>([
   'job.started',
   'job.completed',
 ]);
-/** After a longer pause, the same failure is news again. */
+/** After a longer gap, the same failure starts a new item. */
 const PAUSE_MAX: Millis = HOUR;
 
 export class Story {
   readonly items: Item[] = [];
-  /** The deploys that have not ended, by stack. */
+  /** The deploys that have not finished, by stack. */
   readonly #deploys = new Map<string, Item>();
-  /** The items that may still repeat: by service, then by what must be equal. */
+  /** The items that may still get repeats: by service, then by a key of the fields that must be equal. */
   readonly #repeating = new Map<string, Map<string, Item>>();
   /** The latest failure of each service. */
   readonly #failures = new Map<string, Item>();
 
-  /** Takes the entries in the order of their keys. */
+  /** Entries must be added in the order of their keys. */
   add(entry: TimelineEntry): void {
     const { type, service, stack, subject, log_lines } = entry;
     const failure = this.#failures.get(service);
@@ -43,7 +49,7 @@ export class Story {
     } else {
       const deploy = this.#deployOf(entry);
       this.#append(entry, deploy);
-      // A count must not reach across a change, or nobody could tell whether the change has helped.
+      // A repeat count must not span a change, or nobody could tell whether the change has helped.
       if (subject?.kind === 'service') this.#repeating.delete(service);
       if (deploy && subject?.kind === 'stack') this.#end(deploy);
     }
@@ -78,7 +84,7 @@ export class Story {
   }
 
   #append(entry: TimelineEntry, deploy: Item | undefined): Item {
-    // The deploy names the author once.
+    // Omit the author if the enclosing deploy already names the same one.
     const item = { entry: entry.author === deploy?.entry.author ? { ...entry, author: '' } : entry, parts: [] };
     (deploy?.parts ?? this.items).push(item);
     return item;

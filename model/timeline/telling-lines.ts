@@ -1,11 +1,11 @@
-/** Chooses the few log lines that tell most about a crash. */
+/** Selects the few log lines that say most about a crash. */
 
 /** A frame of a stack trace in Node.js, Java, .NET, Ruby, PHP or Go. */
 const FRAME = /^(\s+(at |from |\.\.\. \d+ )|#\d+ |\t\S+:\d+|goroutine \d+ |\S+\(.*\)$)/;
 
 /**
- * Returns the range of at most `most` lines. These are the last ones, unless they would begin inside a stack trace: its
- * error is above it.
+ * Returns a range of at most `maxLines` lines. These are the last lines, unless they would begin inside a stack trace.
+ * The range then begins at the error message above the trace.
  */
 export function tellingLines(lines: readonly string[], most: number): { from: number; to: number } {
   const last = Math.max(0, lines.length - most);

@@ -1,4 +1,4 @@
-/** When a disk counts as full, and the words for what fills it. */
+/** When a disk counts as full, and texts about its "fillers": the largest consumers of its space. */
 import { formatBytes } from '../../lib/format.js';
 import { limits } from '../../lib/limits.js';
 import type { DiskFill } from '../../proto/gen/swarm/v1/DiskFill.js';
@@ -6,18 +6,18 @@ import type { DiskFiller } from '../../proto/gen/swarm/v1/DiskFiller.js';
 
 type Fill = Pick<DiskFill, 'used' | 'total'>;
 
-/** The part of a disk, a memory or a network from which it is nearly full. */
+/** Above this used fraction, a disk, memory or a network's address range counts as nearly full. */
 export const FULL = 0.9;
 
 export const partOf = ({ used, total }: Fill): number => (total > 0 ? used / total : 0);
 export const isNearlyFull = (disk: Fill): boolean => partOf(disk) > FULL;
-/** Writes fail, or will within moments. */
+/** Whether writes fail, or will within moments. */
 export const isExhausted = ({ used, total }: Fill): boolean =>
   total - used < Math.min(limits.disk_free_least_bytes, total / 100);
 
 interface Words {
   name: (filler: DiskFiller) => string;
-  /** What frees the space. Missing: nothing that is harmless. */
+  /** Advice on how to free the space. Absent if there is no safe way. */
   remedy?: (filler: DiskFiller, node: string) => string;
 }
 
@@ -77,7 +77,7 @@ export const fillersText = (fillers: readonly DiskFiller[]): string =>
     })
     .join(', ');
 
-/** Returns what frees each of them, in their order. */
+/** Returns the advice for freeing the space of each filler, in order and without duplicates. */
 export const remediesFor = (fillers: readonly DiskFiller[], node: string): string[] => [
   ...new Set(fillers.flatMap((filler) => WORDS.get(filler.kind)?.remedy?.(filler, node) ?? [])),
 ];

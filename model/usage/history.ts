@@ -1,4 +1,4 @@
-/** The words of the resource history. proto/usage.proto describes its requests and answers. */
+/** The series and measures in the history of resource usage. proto/usage.proto describes its requests and responses. */
 import { MEASURES } from './use.js';
 
 export type { GetUsageResponse as Usage } from '../../proto/gen/swarm/v1/GetUsageResponse.js';
@@ -12,7 +12,7 @@ export type SeriesKind = (typeof SERIES_KINDS)[number];
 export const RESOURCE_MEASURES = [...MEASURES, 'disk'] as const;
 export type ResourceMeasure = (typeof RESOURCE_MEASURES)[number];
 
-/** Of services with routes: requests and answers 500 to 599 per second, and the mean seconds until an answer. */
+/** For services with routes: requests per second, 5xx responses per second, and the mean latency in seconds. */
 export const REQUEST_MEASURES = ['requests', 'errors', 'latency'] as const;
 export type RequestMeasure = (typeof REQUEST_MEASURES)[number];
 

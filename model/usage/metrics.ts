@@ -1,4 +1,6 @@
-/** The metrics of resource use. The leader and the agents serve the same ones under different prefixes. */
+/**
+ * The Prometheus metrics of resource usage. The leader and the agents serve the same metrics under different prefixes.
+ */
 import { gauge, type Reading } from '../../lib/metrics.js';
 import type { HostSample } from '../../proto/gen/swarm/v1/HostSample.js';
 import { MEASURES, type Measure, type Use } from './use.js';

@@ -1,18 +1,20 @@
-/** What the proxies have answered, in a form that adds up over nodes, services and time. */
+/**
+ * Counts of the HTTP requests that the proxies have served, in a form that can be summed over nodes, services and time.
+ */
 import type { Millis } from '../../lib/clock.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
 
 export interface Tally {
   readonly requests: number;
-  /** Answers 500 to 599. */
+  /** Responses with a 5xx status. */
   readonly errors: number;
-  /** The requests whose time to an answer is known. */
+  /** The number of requests whose latency is known. */
   readonly timed: number;
-  /** The sum of these times, in seconds. */
+  /** The sum of these latencies, in seconds. */
   readonly waited: number;
 }
 
-/** The requests of one service, by the tasks that got them. */
+/** The requests of one service, split by whether stable tasks or canaries served them. */
 export interface Sides {
   readonly stable: Tally;
   readonly canary: Tally;
@@ -20,24 +22,24 @@ export interface Sides {
 
 /** The requests of one service on all nodes, between two samples. */
 export interface Period extends Sides {
-  /** Its end, give or take a sample. */
+  /** The end of the period, accurate to one sample interval. */
   readonly at: Millis;
 }
 
-/** The time in which requests were answered. */
+/** The time span in which requests were answered. */
 export interface Span {
   readonly from: Millis;
   readonly until: Millis;
 }
 
-/** Nodes take their samples at different times, so the spans of neighbours may overlap. */
+/** Nodes take their samples at different times, so the spans of adjacent periods may overlap. */
 export type TimedPeriod = Period & Span;
 
 export const NO_REQUESTS: Tally = { requests: 0, errors: 0, timed: 0, waited: 0 };
 export const NO_SIDES: Sides = { stable: NO_REQUESTS, canary: NO_REQUESTS };
 
 export function tallyOf({ requests: counted, errors, latency }: RequestSample): Tally {
-  // A request may begin before a sample, and fail after it.
+  // A request may begin in one sample and fail in the next, so `errors` can exceed `requests`.
   const requests = Math.max(counted, errors);
   const timed = latency === undefined ? 0 : requests;
   return { requests, errors, timed, waited: timed * (latency ?? 0) };
@@ -64,15 +66,15 @@ export const addSides = (a: Sides, b: Sides): Sides => ({
 export const sumOfSides = (all: readonly Sides[]): Sides => all.reduce(addSides, NO_SIDES);
 export const bothSides = ({ stable, canary }: Sides): Tally => addTallies(stable, canary);
 
-/** From 0 to 1. NaN: there were no requests. */
+/** From 0 to 1, or NaN if there were no requests. */
 export const errorShare = ({ requests, errors }: Tally): number => errors / requests;
 
-/** The mean seconds until a task's answer. Undefined: none has answered. */
+/** Returns the mean latency in seconds, or undefined if no task has responded. */
 export const latencyOf = ({ timed, waited }: Tally): number | undefined => (timed > 0 ? waited / timed : undefined);
 
-/** What the proxies have answered. It is only in the leader's memory. */
+/** The recent request counts of all proxies. They exist only in the leader's memory. */
 export interface RouteAnswers {
-  /** Returns the periods of the last minutes, the oldest first. */
+  /** Returns the service's periods of the last minutes, oldest first. */
   ofService(serviceId: string): readonly TimedPeriod[];
   /** Returns the time up to which the samples of all connected nodes have arrived. */
   knownUntil(): Millis;

@@ -1,31 +1,31 @@
-/** The measures of resource use, and their sums. proto/sample.proto has the units. */
+/** The measures of resource usage (`Use`), and their aggregation. proto/sample.proto has the units. */
 import type { Millis } from '../../lib/clock.js';
 import type { Use } from '../../proto/gen/swarm/v1/Use.js';
 
 export type { Use };
 
-/** How often agents measure. */
+/** How often agents take a sample. */
 export const SAMPLE_EVERY: Millis = 10_000;
 /** Agents keep their samples for this long, and send them again to a new leader. */
 export const SAMPLES_KEPT: Millis = 180_000;
-/** Time for agents to find a new leader, and to do that. */
+/** The time that agents need to find a new leader, and to resend their samples. */
 export const SAMPLES_RETURN: Millis = 30_000;
 
 export const MEASURES = ['cpu', 'memory', 'received', 'sent', 'read', 'written'] as const satisfies (keyof Use)[];
 export type Measure = (typeof MEASURES)[number];
 
 /**
- * What the kernel counts. It has the fields of `Use`, but as totals since the start of the container or the host:
- * seconds of processor time, and bytes. Only `memory` is a present value.
+ * The kernel's counters. They have the fields of `Use`, but as totals since the start of the container or the host:
+ * seconds of processor time, and bytes. Only `memory` is a current value.
  */
 export type Totals = Use;
 export interface Counted {
   totals: Totals;
-  /** By a monotonic clock. */
+  /** The time of the reading, by a monotonic clock. */
   at: Millis;
 }
 
-/** Returns the rates between two readings. A counter that has started again, or that one of them lacks, gives none. */
+/** Returns the rates between two readings. A counter that was reset, or that one reading lacks, gives no rate. */
 export function useBetween(before: Counted | undefined, { totals, at }: Counted): Use {
   const use: Use = {};
   for (const measure of MEASURES) {
@@ -38,7 +38,7 @@ export function useBetween(before: Counted | undefined, { totals, at }: Counted)
   return use;
 }
 
-/** Adds `use` to `sum`. A measure stays unknown until a part of the sum has it. */
+/** Adds `use` to `sum` in place. A measure stays undefined until some summand has it. */
 export function addUse(sum: Use, use: Use): Use {
   for (const measure of MEASURES) {
     const value = use[measure];
@@ -49,11 +49,11 @@ export function addUse(sum: Use, use: Use): Use {
 
 export const sumOf = (uses: readonly Use[]): Use => uses.reduce(addUse, {});
 
-/** Each measure's mean, of the uses that have it. */
+/** Returns the mean of each measure, over the samples that have it. */
 export const meanOf = (uses: readonly Use[]): Use =>
   combined(uses, (values) => values.reduce((sum, value) => sum + value) / values.length);
 
-/** Each measure's highest value. */
+/** Returns the highest value of each measure. */
 export const peakOf = (uses: readonly Use[]): Use => combined(uses, (values) => Math.max(...values));
 
 function combined(uses: readonly Use[], combine: (values: number[]) => number): Use {

@@ -1,6 +1,7 @@
 /**
- * Managers and nodes decide by some of a container's texts, such as `PGDATA`, before a node fills in their placeholders.
- * So a specification has the plain values that change such a decision, and the sealed ones are named. Pure.
+ * A specification normally has placeholders for stored variables, which only the node fills in. But some rules must
+ * read values such as `PGDATA` earlier. So the plain (non-secret) values that change such a decision are written into
+ * the specification, and sealed (secret) variables that hide a decision are reported. Pure.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { ContainerSpec } from '../../proto/types.js';
@@ -10,7 +11,10 @@ import { fillPlaceholders, placeholderOf, placeholdersIn, variablesNamedBy } fro
 
 type ContainerTexts = Pick<ContainerSpec, 'image' | 'command' | 'args' | 'env'>;
 
-/** Returns all that those rules read from the texts. A new rule that reads a value adds its answer here. */
+/**
+ * Returns everything that those rules conclude from a container's texts. A new rule that reads a value must add its
+ * result here.
+ */
 export function describeDecisions({ image, command, args, env }: ContainerTexts): Record<string, string | undefined> {
   const server = recognizeServer({ image, env, words: [...command, ...args] });
   const isPostgres = server?.kind.name === 'PostgreSQL';
@@ -22,10 +26,13 @@ export function describeDecisions({ image, command, args, env }: ContainerTexts)
   };
 }
 
-/** A node would take these parts of a value for a template or a placeholder. */
+/** A node would interpret these parts of a value as a template or a placeholder. */
 const HAS_MEANING = /\{\{|\$\{stored:/;
 
-/** Returns the texts with those plain values that change a decision. The others can still change without a stack file. */
+/**
+ * Fills in only the plain values that change a decision. The other placeholders stay, so that their values can still be
+ * changed without a stack file.
+ */
 export function fillDecidingValues(
   container: ContainerTexts,
   findPlainValue: (name: string) => string | undefined,
@@ -54,14 +61,17 @@ export function fillDecidingValues(
   return fill(needed);
 }
 
-/** Whether a rule decides by this text in the command. */
+/** Whether some rule's decision depends on this text in the command. */
 export function isDecidingInCommand(container: ContainerTexts, text: string): boolean {
   const hide = (words: readonly string[]) => words.map((word) => word.replaceAll(text, () => placeholderOf('hidden')));
   const hidden = { ...container, command: hide(container.command), args: hide(container.args) };
   return !isDeepStrictEqual(describeDecisions(container), describeDecisions(hidden));
 }
 
-/** Returns the variables that hide whether a database's image runs its server, or where a server has its data. */
+/**
+ * Returns the variables whose placeholders hide whether a database's image runs its server, or where a server has its
+ * data.
+ */
 export function findHidingVariables({ image, command, args, env }: ContainerTexts): string[] {
   const words = [...command, ...args];
   const server = recognizeServer({ image, env, words });

@@ -1,12 +1,17 @@
-/** Tells an imported env file that is unchanged from an edited one, after a variable has got another value. Pure. */
+/**
+ * Detects whether a value in an env file is still the one that was imported, after the stored variable has been
+ * changed. Pure.
+ */
 import { createHash } from 'node:crypto';
 import type { StoredVariable } from '../../proto/gen/swarm/v1/StoredVariable.js';
 
-/** As `StoredVariable.import_digest`: the imported value was sealed, so nothing of it is kept. */
+/**
+ * A value of `StoredVariable.import_digest`: the imported value was sealed (secret), so not even its digest is stored.
+ */
 export const SEALED_IMPORT = 'sealed';
 
 export const digestValue = (value: string | Buffer): string => createHash('sha256').update(value).digest('hex');
 
-/** Whether `value` may be the imported one that the present value has replaced. */
+/** Whether `value` may be the imported value that the current value has replaced. */
 export const mayBeImportedValue = ({ import_digest }: StoredVariable, value: string): boolean =>
   import_digest === SEALED_IMPORT || import_digest === digestValue(value);

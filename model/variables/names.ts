@@ -1,14 +1,17 @@
-/** The names of stored variables, and of the secrets that have their values. Pure. */
+/**
+ * The names of stored variables (values that the cluster keeps for a stack), and of the secrets that hold their values.
+ * Pure.
+ */
 import { posix } from 'node:path';
 import { swarmError } from '../../lib/errors.js';
 
-/** The env file whose variables are also those of `${NAME}`. */
+/** The env file whose variables are also used for `${NAME}` in stack files. */
 export const DEFAULT_ENV_FILE = '.env';
 
 const KEY = /^[\p{L}\p{N}_.[\]-]{1,200}$/u;
 const FILE = /^[\p{L}\p{N}_./@+ -]{1,200}$/u;
 
-/** A variable of another env file has that file's path in its name: `db.env:PASSWORD`. */
+/** A variable of any other env file has that file's path in its name: `db.env:PASSWORD`. */
 export const variableName = (file: string, key: string): string => (file === DEFAULT_ENV_FILE ? key : `${file}:${key}`);
 
 export function splitVariableName(name: string): { file: string; key: string } {
@@ -39,7 +42,7 @@ export interface ValueName {
 /** Users cannot give a secret a name with a slash, so they cannot forge a value. */
 export const secretNameOf = ({ stack, name, version }: ValueName): string => `${stack}/${name}.v${version}`;
 
-/** Undefined: the secret is an ordinary one. */
+/** Returns undefined for an ordinary secret. */
 export function valueNameOf(secretName: string): ValueName | undefined {
   const [, stack, name = '', version] = /^([^/]+)\/(.+)\.v(\d+)$/.exec(secretName) ?? [];
   return stack === undefined ? undefined : { stack, name, version: Number(version) };

@@ -1,4 +1,7 @@
-/** A specification has a placeholder for each stored value, which only the task's node fills in. Pure. */
+/**
+ * Placeholders for stored variables (values that the cluster keeps for a stack). A specification contains
+ * `${stored:NAME}` in place of the value, and only the task's node fills it in. Pure.
+ */
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { StoredVariable } from '../../proto/gen/swarm/v1/StoredVariable.js';
@@ -14,7 +17,9 @@ export const placeholderOf = (name: string): string => `\${stored:${name}}`;
 export const placeholdersIn = (text: string): string[] =>
   Array.from(text.matchAll(PLACEHOLDER), ([, name = '']) => name);
 
-/** A placeholder without a value stays text. Values are not searched again. Throws VARIABLES_TOO_LARGE. */
+/**
+ * A placeholder without a value is left as it is. Inserted values are not expanded again. Throws VARIABLES_TOO_LARGE.
+ */
 export function fillPlaceholders(text: string, valueOf: (name: string) => string | undefined): string {
   const budget = new ExpansionBudget();
   return text.replace(PLACEHOLDER, (placeholder, name: string) => {
@@ -43,7 +48,7 @@ export function usedReferences(texts: Texts, references: readonly VariableRefere
   return references.filter(({ name, in_files }) => in_files || named.has(name));
 }
 
-/** Returns the stored variables that the data of a secret or config names. */
+/** Returns the stored variables that the data of a secret or config refers to. */
 export const variablesOfPayload = ({ labels }: { labels: Record<string, string> }): string[] =>
   labels[VARIABLES_LABEL]?.split(',') ?? [];
 

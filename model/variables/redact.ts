@@ -1,6 +1,6 @@
 /**
- * Replaces sealed values in a text by their placeholders. It guards against accidents: a program can always print a
- * value in a form that nobody recognizes. Pure.
+ * Redacts sealed (secret) variables in a text, by replacing their values with their placeholders. This only guards
+ * against accidents: a program can always print a value in a form that cannot be recognized. Pure.
  */
 import { limits } from '../../lib/limits.js';
 import { fillPlaceholders, placeholderOf } from './placeholders.js';
@@ -9,13 +9,16 @@ import { collapseBlanks, listDecodings } from './unquote.js';
 /** Returns a text that everybody may read. */
 export type TextRedactor = (text: string) => string;
 
-/** For a container without sealed values. */
+/** The redactor for a container without sealed values. */
 export const keepText: TextRedactor = (text) => text;
 
-/** Marks where the caller has cut a text, so that the rest of a value is recognized there. */
+/** Marks where the caller has truncated a text, so that a partial value next to the mark is recognized. */
 export const CUT_MARK = '…';
 
-/** What is searched for. `before` and `after`: how many characters at its ends are only context, and stay. */
+/**
+ * A string to search for. `before` and `after` are the numbers of characters at its ends that are only context, and are
+ * not redacted.
+ */
 interface Needle {
   name: string;
   text: string;
@@ -28,16 +31,19 @@ interface Span {
   end: number;
 }
 
-/** Where an engine, a program or our own masking has left out something. A cut may split a character or an escape. */
+/**
+ * Matches the places where an engine, a program or our own masking has omitted text. A truncation may split a character
+ * or an escape.
+ */
 const CUT = /[\\\uFFFD]*(?:\.{3}|…|\*{8})\uFFFD*/g;
 const URL_PASSWORD = /:\/\/[^\s:/]*:([^\s/]+)@/g;
-/** How much of its command or variable identifies a short value. */
+/** How many surrounding characters of its command or variable identify a short value. */
 const CONTEXT_LENGTH = 8;
 
 const normalize = (value: string): string => collapseBlanks(value).trim();
 const isSearchable = ({ text }: Needle): boolean => text.length >= limits.sealed_value_length_min;
 
-/** Returns the value, and the parts that programs print alone. */
+/** Returns the value, and the parts that programs print separately: its lines, and the passwords in its URLs. */
 function listValueNeedles(name: string, value: string): Needle[] {
   const passwords = Array.from(value.matchAll(URL_PASSWORD), ([, password = '']) => password);
   const texts = new Set([value, ...value.split('\n'), ...passwords].map(normalize));
@@ -45,8 +51,8 @@ function listValueNeedles(name: string, value: string): Needle[] {
 }
 
 /**
- * A short value such as "1" is also in texts that do not quote it, and a placeholder there would reveal it. So it is
- * only searched for with the characters that surround it in `template`.
+ * A short value such as "1" also occurs in unrelated text, and a placeholder there would reveal it. So it is only
+ * searched for with the characters that surround it in `template`.
  */
 function listContextNeedles(name: string, template: string, values: ReadonlyMap<string, string>): Needle[] {
   const value = normalize(values.get(name) ?? '');
@@ -71,7 +77,7 @@ function* findWhole(text: string, { name, text: needle, before, after }: Needle)
     yield { name, start: at + before, end: at + needle.length - after };
 }
 
-/** Finds the long parts of values, wherever they were cut off or wrapped. */
+/** Finds long fragments of values, wherever the values were truncated or wrapped. */
 function* findParts(text: string, needles: readonly Needle[]): Iterable<Span> {
   const length = limits.sealed_part_length_min;
   const starts = new Map<string, number[]>();
@@ -85,11 +91,11 @@ function* findParts(text: string, needles: readonly Needle[]): Iterable<Span> {
     for (let at = 0; at + length <= value.length; at++) {
       const part = value.slice(at, at + length);
       for (const start of starts.get(part) ?? []) yield { name, start, end: start + length };
-      starts.delete(part); // a value that repeats itself would find each place many times
+      starts.delete(part); // a repetitive value would match each place many times
     }
 }
 
-/** Finds the short beginning of a value before a cut, and its short end after one. */
+/** Finds the short prefix of a value before a truncation mark, and its short suffix after one. */
 function* findBesideCuts(text: string, needles: readonly Needle[]): Iterable<Span> {
   for (const { 0: mark, index: end } of text.matchAll(CUT)) {
     const start = end + mark.length;
@@ -102,7 +108,7 @@ function* findBesideCuts(text: string, needles: readonly Needle[]): Iterable<Spa
   }
 }
 
-/** Spans that overlap leave no character between their placeholders. */
+/** Overlapping spans are replaced together, with no original character left between their placeholders. */
 function replaceSpans(text: string, spans: Span[]): string {
   let [shown, from, lastName] = ['', 0, ''];
   for (const { name, start, end } of spans.sort((a, b) => a.start - b.start || b.end - a.end)) {
@@ -116,15 +122,15 @@ function replaceSpans(text: string, spans: Span[]): string {
 export interface SealedValues {
   /** All stored values of a container, by their names. */
   values: ReadonlyMap<string, string>;
-  /** Those of them that anybody may read. */
+  /** The names of the variables that are plain, which anybody may read. */
   plainNames: ReadonlySet<string>;
-  /** Its command lines and variables, with their placeholders. */
+  /** The container's command lines and environment variables, with their placeholders. */
   templates: readonly string[];
 }
 
 export function redactValues(text: string, { values, plainNames, templates }: SealedValues): string {
   const sealed = [...values].filter(([name, value]) => !plainNames.has(name) && normalize(value) !== '');
-  // Of two values with the same part, the shorter one is more likely to be meant.
+  // Of two values with a common fragment, the shorter one is more likely to be meant.
   sealed.sort(([, a], [, b]) => a.length - b.length);
   const needles = sealed.flatMap(([name, value]) => listValueNeedles(name, value));
   const inContext = sealed

@@ -1,4 +1,4 @@
-/** Which services have a stored variable. Pure. */
+/** Finds out which services use a stored variable, and whether they have its current value. Pure. */
 import type { StoredVariable } from '../../proto/gen/swarm/v1/StoredVariable.js';
 import type { Service } from '../../proto/types.js';
 import { maskedValue } from '../access/passwords.js';
@@ -6,9 +6,9 @@ import { valueNameOf } from './names.js';
 
 export interface VariableStanding extends Pick<StoredVariable, 'name' | 'set_at' | 'author'> {
   version: number;
-  /** Null: it is sealed. */
+  /** Null if the value is sealed (secret). */
   value: string | null;
-  /** The services that have its present value. */
+  /** The services that have the current value. */
   users: string[];
   /** The services that have another value until the next deploy. */
   pending: string[];

@@ -1,4 +1,7 @@
-/** Undoes the ways in which programs quote a text, and remembers where each character came from. Pure. */
+/**
+ * Undoes the ways in which programs quote and escape text, and tracks where each character came from, so that secret
+ * values can be found in error messages. Pure.
+ */
 
 export interface DecodedText {
   text: string;
@@ -10,11 +13,11 @@ export interface DecodedText {
 const QUOTING_DEPTH_MAX = 4;
 
 const HEX = '[0-9a-fA-F]';
-/** Matches one character in UTF-8, each of whose bytes is `mark` and two digits. */
+/** Matches one character in UTF-8, each of whose bytes is written as `prefix` and two hex digits. */
 const buildCharacterPattern = (mark: string): string =>
   `${mark}[0-7]${HEX}|${mark}[c-fC-F]${HEX}(?:${mark}[89abAB]${HEX}){1,3}`;
 
-/** Those of Go, JSON, Python and JavaScript. */
+/** The escape sequences of Go, JSON, Python and JavaScript. */
 const ESCAPE = new RegExp(
   String.raw`${buildCharacterPattern(String.raw`\\x`)}|\\U00(?:0${HEX}|10)${HEX}{4}|\\u${HEX}{4}|\\[^]`,
   'g',
@@ -55,10 +58,10 @@ function replaceMatches(
   return result;
 }
 
-/** Terminals and shells change line ends and blanks, so a comparison must not depend on them. */
+/** Terminals and shells change line endings and spaces, so a comparison must not depend on them. */
 export const collapseBlanks = (text: string): string => text.replace(BLANKS, ' ');
 
-/** Returns the text itself and what it may stand for, each with collapsed blanks. */
+/** Returns the text itself and its possible decodings, each with collapsed white space. */
 export function listDecodings(text: string): DecodedText[] {
   let last: DecodedText = { text, offsets: Array.from({ length: text.length + 1 }, (_, at) => at) };
   const layers = [last];
@@ -67,7 +70,7 @@ export function listDecodings(text: string): DecodedText[] {
     if (next.text === last.text) break;
     layers.push((last = next));
   }
-  // URLs and shells leave backslashes alone, so each layer may be one of theirs.
+  // URL and shell quoting leave backslashes alone, so any layer may have used one of them.
   const decodeOthers = (layer: DecodedText): DecodedText[] =>
     [replaceMatches(layer, PERCENT_ESCAPE, decodeBytes), replaceMatches(layer, SHELL_QUOTE, () => "'")].filter(
       (other) => other.text !== layer.text,

@@ -1,4 +1,4 @@
-/** What the value of a variable may be. Pure. */
+/** Restrictions on the values of variables: their encoding, and the size of their expansion. Pure. */
 import { limits } from '../../lib/limits.js';
 
 /**
@@ -10,7 +10,9 @@ export const describeUndecodable = (name: string, value: string | undefined): st
 
 export const EXPANSION_EXCEEDED = `variables expand to more than ${limits.expansion_characters_max} characters`;
 
-/** Counts the text that variables add. A few lines in which each value doubles the one before stand for terabytes. */
+/**
+ * Counts the text that variables add. A few lines in which each value doubles the one before would expand to terabytes.
+ */
 export class ExpansionBudget {
   #left: number = limits.expansion_characters_max;
 

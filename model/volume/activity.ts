@@ -1,7 +1,10 @@
-/** What is happening to a volume or a stack, derived from their records. arbiter.ts decides what may happen beside it. */
+/**
+ * Derives the current activity of a volume or a stack (a backup, a move, a restore…) from its record in the store.
+ * arbiter.ts decides which requests may run at the same time. The true copy is the authoritative copy of a volume.
+ */
 import type { StackBackup, Volume } from '../../proto/types.js';
 
-/** In the order of the arbiter's columns, each with its words for the manual. */
+/** Each activity with its description for the manual, in the order of the columns of the table in arbiter.ts. */
 export const ACTIVITIES = [
   ['backup', 'the backup of a volume'],
   ['test', '`volume restore --test`'],
@@ -53,24 +56,24 @@ export function stackActivityOf(record: StackBackup | undefined): Activity | und
   return kind === 'restore' && phase === 'starting' ? 'stack start' : `stack ${kind}`;
 }
 
-/** Whether tasks follow the data to another node: by a move, a switchover or a failover. */
+/** Whether the data and its tasks are going to another node: by a move, a switchover or a failover. */
 export const isBeingMoved = ({ operation }: Volume): boolean => operation?.kind === 'move';
 export const isBeingRestored = ({ operation }: Volume): boolean => operation?.kind === 'restore';
 export const isBeingBackedUp = ({ operation }: Volume): boolean => operation?.kind === 'backup';
-/** Whether an operation is about to make another copy the true one. It fails if a task does so first. */
+/** Whether an operation is about to make another copy the true copy. The operation fails if a task does that first. */
 export const isRelocating = (volume: Volume): boolean => isBeingMoved(volume) || isBeingRestored(volume);
-/** Whether its operation is a switchover or a failover. */
+/** Whether the volume's operation is a switchover or a failover to the database's standby. */
 export const isPromoting = ({ operation }: Volume): boolean => operation !== null && operation.promotion !== 'none';
 
 /** Whether a lagging standby is about to take over. */
 export const isForcingFailover = ({ operation }: Volume): boolean => operation?.forced ?? false;
 
-/** Whether its move stops a member of a clustered store even while another one is unavailable. */
+/** Whether the volume's move may stop a member of a clustered store even while another member is unavailable. */
 export const ignoresQuorum = ({ operation }: Volume): boolean => operation?.ignores_quorum ?? false;
 
-/** Returns the node on which the true copy is after the operation that runs. */
+/** Returns the node that will have the true copy after the running operation. */
 export const futureNodeOf = (volume: Volume): string =>
   (isRelocating(volume) && volume.operation?.node_id) || volume.node_id;
-/** Whether the node has the true copy, or an operation puts data there. */
+/** Whether the node has the true copy, or an operation is putting data there. */
 export const involvesNode = ({ node_id, operation }: Volume, nodeId: string): boolean =>
   node_id === nodeId || operation?.node_id === nodeId;

@@ -1,18 +1,20 @@
-/** The rules for anonymous volumes: which ones a service has, and which are kept after their tasks. Pure. */
+/**
+ * Rules for anonymous volumes: which ones a service has, and which are retained after their tasks have exited. Pure.
+ */
 import type { Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
 import { limits } from '../../lib/limits.js';
 import type { ServiceSpec } from '../../proto/types.js';
 
-/** On a service or its containers: the paths, with commas between them, of anonymous volumes whose data may be lost. */
+/** A label of a service or its containers: the comma-separated paths of anonymous volumes whose data may be lost. */
 export const CACHE_LABEL = 'swarm.cache-volumes';
 
 type Labels = Readonly<Record<string, string>>;
 
-/** Whether an engine has made up this name. */
+/** Whether the engine has generated this volume name. */
 export const isAnonymousName = (name: string): boolean => /^[0-9a-f]{64}$/.test(name);
 
-/** Images and stack files may write "/data/" for "/data". */
+/** Removes trailing slashes, since images and stack files may write "/data/" for "/data". */
 export const plainTarget = (path: string): string => path.trim().replace(/(?<=.)\/+$/, '');
 
 export const isCacheIn = (labels: readonly Labels[], target: string): boolean =>
@@ -21,7 +23,10 @@ export const isCacheIn = (labels: readonly Labels[], target: string): boolean =>
 export const isCache = ({ labels, task_template: { container_spec } }: ServiceSpec, target: string): boolean =>
   isCacheIn([labels, container_spec.labels], target);
 
-/** Returns the paths at which tasks can write to an anonymous volume. `ofImage`: those that the image declares. */
+/**
+ * Returns the paths at which tasks can write to an anonymous volume. `imageVolumes` are the paths that the image
+ * declares as VOLUME.
+ */
 export function anonymousTargets({ task_template }: ServiceSpec, ofImage: readonly string[] = []): string[] {
   const { mounts } = task_template.container_spec;
   const mounted = new Set(mounts.map(({ target }) => plainTarget(target)));
@@ -35,25 +40,31 @@ export const KEPT_DAYS = `${limits.anonymous_kept_ms / (24 * 3600_000)} days`;
 export const howToMarkCache = (targets: readonly string[]): string =>
   `If it is a cache, give the service the label ${CACHE_LABEL}=${targets.join(',')}`;
 
-/** An anonymous volume whose container is removed. */
+/**
+ * An anonymous volume whose container has been removed. Agents store these fields as JSON, so their names must not
+ * change.
+ */
 export interface Kept {
   service: string;
   slot: string;
   target: string;
-  /** When its task has started and ended, by the node's clock. */
+  /** When the volume's task started and exited, by the node's clock. */
   startedAt: Millis;
   endedAt: Millis;
   writtenBytes: number;
-  /** False: it only waits for its removal, since the container had another volume to keep. */
+  /**
+   * Whether the volume should be retained. If false, it is just waiting to be deleted, and only remains because its
+   * container had another volume to retain.
+   */
   isWanted: boolean;
 }
 
 export const keptUntil = ({ endedAt }: Pick<Kept, 'endedAt'>): Millis => endedAt + limits.anonymous_kept_ms;
 
 /**
- * Returns the volumes of a node that stay, the first to give up last. The longer a task has run, the more it may have
- * collected, so the tasks of a crash loop never displace the one that worked before them. The latest of a slot also
- * stays, since that is the one that a user looks for.
+ * Returns the volumes that a node retains, the most valuable first. The longer a task has run, the more data it may
+ * have collected, so the tasks of a crash loop never evict the volume of the task that worked before them. The latest
+ * volume of each slot is also retained, since that is the one a user looks for.
  */
 export function staying<One extends Kept>(all: readonly One[], now: Millis): One[] {
   const byLife = (a: Kept, b: Kept): number => b.endedAt - b.startedAt - (a.endedAt - a.startedAt);

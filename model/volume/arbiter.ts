@@ -1,6 +1,7 @@
 /**
- * The one place that decides whether something may happen to a volume or a stack while something else does. Pure.
- * docs/reference/conflicts.md is generated from the table, and explains each row.
+ * The conflict table: the one place that decides whether a request (a row) may proceed while an activity (a column) is
+ * running on the same volume or stack. Pure. docs/reference/conflicts.md is generated from the table, and explains each
+ * row.
  */
 import { must } from '../../lib/assert.js';
 import { swarmError } from '../../lib/errors.js';
@@ -9,8 +10,8 @@ import { ACTIVITIES, activityOf, stackActivityOf, type Activity, type StackLooku
 import { operationName } from './operation-words.js';
 
 /**
- * - `allow`: both go on.
- * - `wait`: the loop that has asked does so again after the next change.
+ * - `allow`: both proceed.
+ * - `wait`: the loop that made the request retries after the next change.
  * - `refuse`: the request fails.
  * - `preempt`: the running activity is cancelled, in the transaction of the request.
  */
@@ -19,7 +20,8 @@ const [_, W, R, P] = ['allow', 'wait', 'refuse', 'preempt'] as const;
 
 type OneForEach<Columns> = { readonly [Column in keyof Columns]: Verdict };
 
-// Only a recovery preempts a promotion or an adoption, since a node may have replaced the data already.
+// Only a recovery of the managers preempts a promotion or an adoption (the step in which a restore puts its data in
+// place), since a node may have replaced the data already.
 // prettier-ignore
 const TABLE = {
   //                            backup
@@ -36,7 +38,7 @@ const TABLE = {
   //                            |  |  |  |  |  |  |  |  |  |  |  stack adoption
   //                            |  |  |  |  |  |  |  |  |  |  |  |  stack start
   //                            |  |  |  |  |  |  |  |  |  |  |  |  |  stack test
-  // Users
+  // Requests of users
   'backup':                    [R, R, P, R, R, R, R, R, R, R, R, R, R, R],
   'test':                      [R, R, P, R, R, R, R, R, R, R, R, R, R, R],
   'move':                      [R, R, P, R, R, R, R, R, R, R, R, R, R, R],
@@ -54,7 +56,7 @@ const TABLE = {
   'drain':                     [W, P, P, W, W, W, W, W, W, W, W, W, W, W],
   'reboot':                    [W, W, W, W, W, W, W, W, W, W, W, W, W, W],
   'recovery of the managers':  [P, P, P, P, P, P, P, P, P, P, P, P, P, P],
-  // The leader
+  // Requests of the leader
   'failover':                  [P, P, P, P, _, _, P, P, W, P, P, W, W, W],
   'automatic restore':         [W, W, P, W, W, W, W, W, W, W, W, W, W, W],
   'replacement of the data':   [P, P, P, P, P, R, P, P, R, P, P, R, R, R],
@@ -82,7 +84,7 @@ export const admits = (view: StackLookup, volume: Volume, request: DataRequest):
 export const stackAdmits = (record: StackBackup | undefined, request: DataRequest): boolean =>
   isGranted(verdictOn(request, stackActivityOf(record)));
 
-/** For a caller that cannot wait. Throws VOLUME_BUSY and DATA_IN_TRANSITION. */
+/** Throws VOLUME_BUSY or DATA_IN_TRANSITION unless the request may proceed now. For callers that cannot wait. */
 export function checkAdmits(view: StackLookup, volume: Volume, request: DataRequest): void {
   const { name, operation } = volume;
   if (!operation || admits(view, volume, request)) return;
@@ -91,7 +93,7 @@ export function checkAdmits(view: StackLookup, volume: Volume, request: DataRequ
   throw swarmError('DATA_IN_TRANSITION', { kind, subject: `volume ${name}` });
 }
 
-/** Throws STACK_BUSY and DATA_IN_TRANSITION. */
+/** Throws STACK_BUSY or DATA_IN_TRANSITION unless the request may proceed now. */
 export function checkStackAdmits(record: StackBackup | undefined, request: DataRequest): void {
   if (!record?.operation || stackAdmits(record, request)) return;
   const { kind } = record.operation;
@@ -105,7 +107,7 @@ const PREEMPTIONS: Partial<Record<DataRequest, string>> = {
   'automatic restore': 'it has given way to a restore',
   'urgent backup': 'it has given way to a backup',
 };
-/** Returns how an operation ends that the request has preempted. */
+/** Returns the final state and message of an operation that `request` has preempted. */
 export const preemptedBy = (request: DataRequest): Pick<VolumeOperation, 'state' | 'message'> => ({
   state: 'cancelled',
   message: PREEMPTIONS[request] ?? `it has given way to a ${request}`,

@@ -1,36 +1,44 @@
-/** Where the log of a database is stored, and which parts of it a restore needs. Pure. */
+/**
+ * The archive of a database's write-ahead log (WAL): where it is stored, and which parts a restore needs. Pure.
+ *
+ * A receiver service streams the WAL segments into a spool volume, which is stored as restic snapshots, called parts. A
+ * chain is one unbroken history of the database. A restore replays the parts of one chain onto a base backup.
+ */
 import { ARCHIVE_LABEL, STACK_LABEL } from '../labels.js';
 import type { ArchivePart } from './calls/archive.js';
 import type { Base } from './calls/backup.js';
 import type { RepositoryName } from './repository.js';
 import { furtherOf, parseFingerprint } from './wal.js';
 
-/** No name of a volume begins with "_". */
+/** Cannot collide with a volume, since no volume name begins with "_". */
 const PREFIX = '_archive.';
 
-/** Returns the repository of a volume's log. It has one of its own, so that no lock of a backup holds the log up. */
+/** Returns the repository for a volume's WAL. It is separate, so that the lock of a backup never delays archiving. */
 export const archiveOf = <Name extends RepositoryName>(repository: Name): Name => ({
   ...repository,
   volumeId: `${PREFIX}${repository.volumeId}`,
 });
 
-/** Whether these labels are those of a receiver or its secret. They belong to no stack. */
+/** Whether these are the labels of a WAL receiver's service or secret, which belong to no stack. */
 export const isReceiver = (labels: Record<string, string>): boolean =>
   labels[ARCHIVE_LABEL] !== undefined && labels[STACK_LABEL] === undefined;
 
-/** Where containers have the receiver's volume. It has a folder for each chain. */
+/** Where containers mount the receiver's volume, which has one folder for each chain. */
 export const SPOOL = '/archive';
-/** The folder of a part with its segments. Files with other names are in each part of their chain. */
+/**
+ * The folder in a part that contains the segments. Files that are not segments are repeated in each part of their
+ * chain.
+ */
 export const PART_PATH = `${SPOOL}/wal`;
-/** Ends the name of the segment that is still written. */
+/** The suffix of the segment that is still being written. */
 export const OPEN_SUFFIX = '.partial';
 
 /**
- * Returns the parts of a base backup's chain that reach it or go beyond, in their order, and without those that a later
- * one repeats. `parts`: oldest first.
+ * Returns the parts of the base backup's chain that contain its first segment or later ones, in order. Leaves out parts
+ * that a later part repeats. `parts` must be sorted oldest first.
  */
 export function partsSince(base: Pick<Base, 'chain' | 'first'>, parts: readonly ArchivePart[]): ArchivePart[] {
-  // A receiver that was replaced may deliver late, so the time of a part decides last.
+  // A replaced receiver may deliver late, so the time at which a part was stored only breaks ties.
   const rank = ({ last, until, fingerprint = '' }: ArchivePart): string => `${last} ${until} ${fingerprint}`;
   const own = parts
     .filter(({ chain, last }) => chain === base.chain && last >= base.first)
@@ -43,7 +51,10 @@ export function partsSince(base: Pick<Base, 'chain' | 'first'>, parts: readonly 
   return needed.reverse();
 }
 
-/** Returns those that can be replayed onto it: up to the first hole. Each part begins with the last segment of the one before. */
+/**
+ * Returns the parts that can be replayed onto the base backup: those before the first gap. Without a gap, each part
+ * begins with the last segment of the previous part.
+ */
 export function partsFor(base: Pick<Base, 'chain' | 'first'>, parts: readonly ArchivePart[]): ArchivePart[] {
   const all = partsSince(base, parts);
   const hole = all.findIndex(({ first }, at) => first > (all[at - 1]?.last ?? base.first));
@@ -56,8 +67,9 @@ export const lastFingerprint = (parts: readonly Pick<ArchivePart, 'fingerprint'>
 type Reach = Pick<Required<ArchivePart>, 'until' | 'position' | 'fingerprint'>;
 
 /**
- * Returns the tags that say how far a new part reaches. It continues the `stored` ones of its chain, whose tags may be
- * ahead of what the leader has recorded. With lower ones, a restore would prefer an earlier part with less WAL.
+ * Returns the tags that say how far the WAL of a new part reaches. The part continues the `stored` parts of its chain,
+ * whose tags may be ahead of what the leader has recorded. With lower tags than theirs, a restore would prefer an
+ * earlier part with less WAL.
  */
 export function reachOf(part: Reach & Pick<ArchivePart, 'first'>, stored: readonly ArchivePart[]): Reach {
   const end = lastFingerprint(stored);

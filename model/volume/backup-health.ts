@@ -1,4 +1,7 @@
-/** Whether the backups of a volume, or of the managers, need a user's attention. */
+/**
+ * Finds problems with the backups of a volume, or of the managers' state, that need a user's attention. A suspect
+ * backup is empty or much smaller than the last good one. A chain is one unbroken history in a database's WAL archive.
+ */
 import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { shellQuote } from '../../lib/shell-quote.js';
@@ -21,19 +24,21 @@ export interface BackupProblem {
     | 'no base'
     | 'replaced'
     | TestProblem['kind'];
-  /** For users. */
+  /** The description for users. */
   text: string;
-  /** Sentences with the commands that end it, if the text does not tell. */
+  /** The commands that resolve the problem, as sentences, unless `text` makes that obvious. */
   advice?: string;
 }
 
-/** A volume that no service uses does not change, so it misses no backup. `ref`: how commands name it. */
+/**
+ * A volume that no service uses does not change, so it has no backup problems. `ref` is the volume's name in commands.
+ */
 export function volumeBackupProblems(volume: Volume, now: Millis, ref = volume.id): BackupProblem[] {
   const { policy, in_use, has_data, backup_status: status } = volume;
   if (!in_use) return [];
   const isDue = has_data && !isBeingBackedUp(volume);
   const problems = policy.backup ? problemsOf(status, isDue ? policy.backup.schedule : '', now) : [];
-  // The stack reports a suspect set.
+  // A suspect backup that is part of a stack's backup set is reported for the stack.
   if (policy.backup && status.suspect && !volume.history.findLast(({ suspect }) => suspect)?.stack) {
     const text = `the last backup is suspect: ${suspectSizes(status)}`;
     problems.push({ kind: 'suspect', text, advice: suspectAdvice(status, ref) });
@@ -84,6 +89,7 @@ function chainProblems(archive: ArchiveStatus, ref: string): BackupProblem[] {
 export const managersBackupProblems = ({ spec, managers_status }: BackupTarget, now: Millis): BackupProblem[] =>
   spec.managers_schedule === '' ? [] : problemsOf(managers_status, spec.managers_schedule, now);
 
+/** Returns the problems that any kind of backup can have. With an empty `schedule`, no backup is overdue. */
 export function problemsOf(status: BackupStatus, schedule: string, now: Millis): BackupProblem[] {
   const problems: BackupProblem[] = [];
   const since = status.suspect?.began_at ?? (status.last_good_at || status.last_turn);

@@ -1,4 +1,8 @@
-/** Which tasks must run where the true copy of a volume is. docs/internals/volumes.md has the reasons. */
+/**
+ * Decides which tasks must run on the node with the true (authoritative) copy of a local volume. Such a service is
+ * "bound" to the volume. The store has a record (`Volume`) that names this node. docs/internals/volumes.md has the
+ * reasons.
+ */
 import type { Cluster, OnLoss, ServiceSpec, Task, Volume } from '../../proto/types.js';
 import { VOLUMES_LEVEL } from '../features/table.js';
 import { isReproducible } from '../project/mounts.js';
@@ -15,14 +19,17 @@ export interface VolumeLookup {
 /** A volume whose true copy a task needs. */
 export interface Binding {
   name: string;
-  /** Undefined: the leader has not made the record yet. The task must wait for it, as for a survey that is due. */
+  /**
+   * Undefined if the leader has not created the record yet. The task must then wait, as it does while the nodes are
+   * being asked who has the volume (the survey).
+   */
   volume: Volume | undefined;
 }
 
-/** Whether the store has records of volumes. Until all managers know them, it has none. */
+/** Whether the store has records of volumes. It has none until all managers support them. */
 export const tracksVolumes = (cluster: Cluster | undefined): boolean => (cluster?.feature_level ?? 0) >= VOLUMES_LEVEL;
 
-/** Whether only one task of the service at a time uses the volume of this source. */
+/** Whether only one task of the service at a time uses the volume with this mount source. */
 export function isSoleUser(spec: ServiceSpec, source: string, task: Mounter): boolean {
   const { replicated, replicated_job: job } = spec.mode;
   if (!replicated && !job) return false;
@@ -31,20 +38,26 @@ export function isSoleUser(spec: ServiceSpec, source: string, task: Mounter): bo
   return replicated.replicas <= 1 && !spec.autoscale;
 }
 
-/** Whether the service's tasks use one copy of the volume together. Those of a global service are on all nodes. */
+/**
+ * Whether the service's tasks share one copy of the volume (`x-shared`). The tasks of a global service cannot, since
+ * they run on all nodes.
+ */
 export const isSharedBy = ({ mode, volumes }: ServiceSpec, source: string): boolean =>
   Boolean(mode.replicated ?? mode.replicated_job) &&
   volumes.some((policy) => policy.source === source && policy.shared_by_tasks);
 
-/** As `isSharedBy`, for a name in the engine. */
+/** Like `isSharedBy`, but takes the volume's name in the engine instead of the mount source. */
 export const sharesName = (spec: ServiceSpec, name: string, task: Mounter): boolean =>
   spec.volumes.some(({ source }) => isSharedBy(spec, source) && lastingName(source, task) === name);
 
-/** Whether the service's tasks go to a true copy. Otherwise each node has its own copy, and tasks run on any node. */
+/**
+ * Whether the service's tasks must run where the true copy is. Otherwise each node has its own copy, and tasks run on
+ * any node.
+ */
 export const isBound = (spec: ServiceSpec, source: string, task: Mounter): boolean =>
   isSharedBy(spec, source) || isSoleUser(spec, source, task);
 
-/** Returns the names of the volumes to which the task's service is bound. `spec`: that of its service now. */
+/** Returns the names of the volumes to which the task's service is bound. `spec` is the service's current spec. */
 export function boundNamesOf(task: Mounter, spec: ServiceSpec): string[] {
   if (task.spec.container_spec.mounts.length === 0) return [];
   const sources = localVolumes(task.spec).filter((source) => isBound(spec, source, task));
@@ -52,21 +65,21 @@ export function boundNamesOf(task: Mounter, spec: ServiceSpec): string[] {
 }
 
 /**
- * A store from a backup does not know of later writes to a project's files. Until all nodes have been asked, a task that
- * needs a node treats such a volume like any other.
+ * Whether the store may be unaware of writes to a volume with project files, because the store was restored from a
+ * backup. Until all nodes have been surveyed, an unassigned task treats such a volume like any other.
  */
 export const mayMissWrites = (task: Mounter & { node_id?: string }, view: VolumeLookup): boolean =>
   !task.node_id && (view.cluster()?.unsurveyed_nodes.length ?? 0) > 0;
 
-/** Whether the volume has only files of the project, so that any node can make an equal copy. */
+/** Whether the volume only contains files that the deploy has sent, so that any node can create an identical copy. */
 export const isUnwrittenProjectVolume = (task: Task, spec: ServiceSpec, name: string, view: VolumeLookup): boolean =>
   isReproducible(task, spec, name) &&
   !task.status.written_volumes.includes(name) &&
   [...view.volumes.byName(name)].length === 0;
 
 /**
- * Returns the volumes whose true copies the task needs. A job that is not bound needs only those that belong to
- * another service. `spec`: that of the task's service now.
+ * Returns the volumes whose true copies the task needs. A job that is not bound itself only needs the volumes to which
+ * another service is bound. `spec` is the current spec of the task's service.
  */
 export function bindingsOf(task: Mounter, spec: ServiceSpec, view: VolumeLookup): Binding[] {
   if (task.spec.container_spec.mounts.length === 0 || !tracksVolumes(view.cluster())) return [];
@@ -90,8 +103,9 @@ export function volumesUsedBy(task: Task, view: Pick<VolumeLookup, 'volumes'>): 
 }
 
 /**
- * Returns what happens if a task cannot run on the node with the volume. Backups show that the data matters. A task that
- * left a shared volume would no longer see what the others write.
+ * Returns the effective policy for a task that cannot run on the node with its volume. A volume with backups defaults
+ * to `wait`, since its data evidently matters. A shared volume never gets `empty`: a task that left it would no longer
+ * see what the other tasks write.
  */
 export function onLossOf({ policy }: Pick<Volume, 'policy'>, cluster: Cluster | undefined): Exclude<OnLoss, 'inherit'> {
   if ((policy.shared_by_tasks || policy.standby) && policy.on_loss !== 'restore') return 'wait';

@@ -1,32 +1,41 @@
-/** The copies of a volume: how the true one changes, and what becomes of the others. */
+/**
+ * Pure functions on the record of a local volume, which lists the volume's copies on all nodes. Tasks use the true
+ * (authoritative) copy. Any other copy is:
+ * - `stale`: replaced by another copy;
+ * - `split`: diverged, so that it may have data that the true copy lacks; or
+ * - `copied`: made by a user, and still identical.
+ * A mark is a random id that identifies a copy. A clone is the volume of a database's standby.
+ */
 import { makeStandbyStatus, makeVolumeCopy } from '../../proto/blank.js';
 import type { VolumeCopyInput } from '../../proto/gen/swarm/v1/VolumeCopy.js';
 import type { Volume, VolumeCopy } from '../../proto/types.js';
 import { clonesOf, cloneVolume, filledClones } from './standby.js';
 
-/** Returns the other copy that has the volume's own name on the node. A task there would use it. */
+/** Returns the non-true copy on the node that has the volume's own name, which a task on that node would mount. */
 export const copyOn = ({ copies }: Volume, nodeId: string): VolumeCopy | undefined =>
   copies.find(({ node_id, name }) => node_id === nodeId && name === '');
 
-/** Whether another copy may have data that the true one lacks. */
+/** Whether another copy may have data that the true copy lacks. */
 export const isSplit = ({ copies }: Volume): boolean => copies.some(({ state }) => state === 'split');
 
-/** The same without former primaries, which can only have more by writes that no client was promised. */
+/**
+ * Like `hasSplitCopy`, but ignores former primaries, whose extra data can only be writes that were never acknowledged.
+ */
 export const mayLackData = ({ copies }: Volume): boolean =>
   copies.some(({ state, cause }) => state === 'split' && cause !== 'failed_over');
 
-/** Whether tasks of some service go to the true copy, or will when it has only one again. */
+/** Whether some service is bound to the true copy, or will be again once it runs a single task. */
 export const isFollowed = ({ services, spread_services }: Volume): boolean =>
   services.length + spread_services.length > 0;
 
-/** Whether it is the copy of one node, which tasks without a binding use. */
+/** Whether the record describes one node's own copy, used by tasks that are not bound to any true copy. */
 export const isOfReplica = (volume: Volume): boolean => volume.in_use && !isFollowed(volume);
 
-/** Whether the service goes to the true copy, or will when it has one task again. */
+/** Whether the service is bound to the true copy, or will be again once it runs a single task. */
 export const isUsedBy = ({ services, spread_services }: Volume, service: string): boolean =>
   services.includes(service) || spread_services.includes(service);
 
-/** Whether a task that uses the copy may continue there. Only `empty` makes such a copy. */
+/** Whether a task that uses this copy may keep using it. Only `x-on-loss: empty` creates such a copy. */
 export const isFork = (copy: VolumeCopy | undefined): boolean => copy?.state === 'split' && copy.cause === 'forked';
 
 /** Whether the node has a copy on which no task may run. */
@@ -35,24 +44,29 @@ export function isReplacedOn(volume: Volume, nodeId: string): boolean {
   return copy !== undefined && copy.state !== 'copied' && !isFork(copy);
 }
 
-/** Whether it is the true copy under another node's id, as after its host has left and joined again. */
+/**
+ * Whether the copy is really the true copy under another node id, as after its host has left and rejoined the cluster.
+ */
 export const isReturned = (volume: Volume, { mark }: VolumeCopy): boolean => mark !== '' && mark === volume.mark;
 
-/** What becomes of a copy that is not the true one. */
+/** The state that a copy gets when it is not, or no longer, the true copy. */
 export type Fate = { state: 'stale'; settled_at: string } | { state: 'split'; cause: VolumeCopy['cause'] };
 
-/** `until` (RFC 3339): its writes up to this time are in the true copy, or a user has given them up. */
+/** The copy's writes up to `until` (RFC 3339) are in the true copy, or a user has discarded them. */
 export const stale = (until: string): Fate => ({ state: 'stale', settled_at: until });
 export const split = (cause: VolumeCopy['cause']): Fate => ({ state: 'split', cause });
 
-/** Returns the volume with this copy in the place of the one that its node had under that name. */
+/** Returns the volume with this copy added. It replaces any copy with the same node and name. */
 export function withCopy(volume: Volume, input: VolumeCopyInput): Volume {
   const copy = makeVolumeCopy(input);
   const others = volume.copies.filter(({ node_id, name }) => node_id !== copy.node_id || name !== copy.name);
   return { ...volume, copies: [...others, copy] };
 }
 
-/** Returns the volume with all copies of another record of its name. `leaves`: what becomes of that one's true copy. */
+/**
+ * Returns the volume with all copies of `other`, another record with the same name. `disposition` applies to the true
+ * copy of `other`.
+ */
 export function withCopiesOf(volume: Volume, other: Volume, leaves: Fate, now: string): Volume {
   const { id: former_id, node_id, mark, has_data } = other;
   const isKnown = (copy: VolumeCopy): boolean =>
@@ -62,12 +76,16 @@ export function withCopiesOf(volume: Volume, other: Volume, leaves: Fate, now: s
   return has_data ? withCopy(merged, { node_id, mark, former_id, since: now, ...leaves }) : merged;
 }
 
-/** What becomes of the volumes of standbys. `redundant`: the true copy has all their data, so the leader deletes them. */
+/**
+ * What happens to the volumes of standbys. `redundant` means that the true copy has all their data, so the leader
+ * deletes them.
+ */
 export type CloneFate = Fate | 'redundant';
 
 /**
- * Every change of the true copy, or of the data in it, goes through here. The standby ends at once, since it has
- * followed other data. The new generation begins a new WAL chain, and fails the work that began before it.
+ * Must be called for every change of the true copy, and every replacement of its data. The standby is dropped at once,
+ * since it has replicated other data. The new generation begins a new WAL chain, and makes work that began earlier
+ * fail.
  */
 export function withNextGeneration(volume: Volume, clones: CloneFate, now: string): Volume {
   return { ...withoutStandby(volume, clones, now), generation: volume.generation + 1 };
@@ -78,7 +96,7 @@ export function withoutStandby(volume: Volume, fate: CloneFate, now: string): Vo
   if (!standby) return volume;
   const { generation, epoch, service, failovers, switchovers, history, unproven } = standby;
   const rest = makeStandbyStatus({ generation, epoch, service, failovers, switchovers });
-  // The next primary must show that history before they are deleted.
+  // Keep `history`: the next primary must prove that it has this WAL history before the clones are deleted.
   if (fate === 'redundant')
     return { ...volume, standby: { ...rest, history, unproven, left: Object.fromEntries(clonesOf(volume)) } };
   const filled = filledClones(volume);
@@ -87,26 +105,33 @@ export function withoutStandby(volume: Volume, fate: CloneFate, now: string): Vo
   return { ...volume, standby: { ...rest, left }, copies: [...volume.copies, ...kept] };
 }
 
-/** Without `settled_at`, what its server writes while it stops does not split a stale copy. */
+/**
+ * `settled_at` stays empty, so that what the standby's server writes while it stops does not turn a stale copy into a
+ * split one.
+ */
 export const cloneAsCopy = (id: string, node_id: string, fate: Fate, now: string): VolumeCopy =>
   makeVolumeCopy({ node_id, name: cloneVolume(id, node_id), since: now, undated: true, ...fate, settled_at: '' });
 
+/** Describes which copy becomes the true copy, and what happens to the others. */
 export interface Succession {
-  /** The node of the next true copy. "": the next task chooses one, and starts with an empty volume. */
+  /** The node of the new true copy. If empty, the next task chooses a node, and starts with an empty volume. */
   nodeId: string;
-  /** Of the next true copy. Default: the one that it has. */
+  /** The mark of the new true copy. Defaults to that copy's existing mark. */
   mark?: string;
-  /** What becomes of the present true copy, if it has data and is on another node. */
+  /** What happens to the current true copy, if it has data and is on another node. */
   leaves: Fate;
-  /** Default: they are split. */
+  /** What happens to the volumes of standbys. By default, they become split copies. */
   clones?: CloneFate;
-  /** The name under which the node has set aside what it had before. "": it had nothing, or that is the new copy. */
+  /**
+   * The name under which the node has set aside its previous data. Empty if it had none, or if that data is the new
+   * true copy.
+   */
   setAside?: string;
   /** RFC 3339. */
   now: string;
 }
 
-/** Returns the volume after another copy has become the true one. No other function changes `node_id`. */
+/** Returns the volume after another copy has become the true copy. No other function changes `node_id`. */
 export function withTrueCopy(stored: Volume, succession: Succession): Volume {
   const { nodeId, mark, leaves, clones = split('lost'), setAside = '', now } = succession;
   const volume = withNextGeneration(stored, clones, now);
@@ -121,7 +146,7 @@ export function withTrueCopy(stored: Volume, succession: Succession): Volume {
   return {
     ...volume,
     node_id: nodeId,
-    // A task that goes to a node without a copy has yet to start there.
+    // On a node without a copy, there is no data until a task has started.
     has_data: replaced !== undefined,
     mark: mark ?? replaced?.mark ?? '',
     missing: 'present',
@@ -133,7 +158,7 @@ export function withTrueCopy(stored: Volume, succession: Succession): Volume {
 export const withFilledCopy = (volume: Volume, succession: Succession): Volume =>
   decided({ ...withTrueCopy(volume, succession), has_data: true });
 
-/** Returns the volume after its data was given up. The next task starts with an empty one. */
+/** Returns the volume after its data was discarded. The next task starts with an empty volume. */
 export function withoutTrueCopy(volume: Volume, now: string): Volume {
   // When none of its data is left, the name is free for any stack.
   const creator = volume.copies.length > 0 || volume.backup_status.last_good_at !== '' ? volume.creator : '';
@@ -141,17 +166,22 @@ export function withoutTrueCopy(volume: Volume, now: string): Volume {
 }
 
 /**
- * Returns the record of a replica's copy after that was removed. It stays on its node: otherwise the tracker would make
- * a new one, with data, for as long as a task of that node is in the history.
+ * Returns a per-node record after its copy was removed. The record keeps its node: otherwise the volume tracker would
+ * create a new record, with data, for as long as a task of that node is in the task history.
  */
 export const emptied = (volume: Volume): Volume => ({ ...volume, has_data: false, mark: '', missing: 'present' });
 
-/** Ends a survey that waits for nodes, so that it cannot overrule a user. What they have is split when they answer. */
+/**
+ * Ends a survey (the query of all nodes for their copies) that is still waiting for nodes, so that it cannot overrule a
+ * user. Copies that those nodes report later become split.
+ */
 export const decided = (volume: Volume): Volume =>
   volume.survey === 'after_recovery' || volume.awaited_nodes.length > 0
     ? { ...volume, survey: 'done', awaited_nodes: [] }
     : volume;
 
-/** A user's copy is equal to the true one only until that is used or replaced. */
+/**
+ * A copy made by a user is identical to the true copy only until the true copy is used or replaced. Then it is stale.
+ */
 export const outdated = (copy: VolumeCopy): VolumeCopy =>
   copy.state === 'copied' ? { ...copy, state: 'stale' } : copy;

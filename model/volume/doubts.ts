@@ -1,6 +1,7 @@
 /**
- * What is uncertain about the data of a volume, and what a user can do about it. `swarm status`, the alerts, the lists,
- * the page and waiting tasks all get their words here. Pure.
+ * Describes doubts about a volume, and what a user can do about each. A doubt is a reason why the true (authoritative)
+ * copy may not have the right data. `swarm status`, alerts, lists, the web UI and the messages of waiting tasks all get
+ * their texts here. Pure.
  */
 import { rfc3339, type Millis } from '../../lib/clock.js';
 import { formatSpan } from '../../lib/format.js';
@@ -25,7 +26,7 @@ import { namesIn, volumeRef } from './refs.js';
 import { toSecond } from './spans.js';
 import { isClone } from './standby.js';
 
-/** The parts of the store that the words depend on. */
+/** The parts of the store that the texts depend on. */
 export interface DoubtView {
   nodes: { get(id: string): Node | undefined; values(): Iterable<Node> };
   volumes: { byName(name: string): Iterable<Volume> };
@@ -48,13 +49,19 @@ export function doubtView(
   };
 }
 
+/**
+ * - `unanswered`: since a recovery of the managers, some nodes have not reported their copies.
+ * - `missing`: the true copy is gone from its node, or was replaced.
+ * - `bypassed`: all tasks use other copies.
+ * - `split`: another copy may have data that the true copy lacks.
+ */
 export type DoubtKind = 'unanswered' | 'missing' | 'bypassed' | 'split';
 
 export interface Doubt {
   kind: DoubtKind;
   /** A clause that begins with "volume NAME". */
   text: string;
-  /** Sentences with the commands that end it. */
+  /** The commands that resolve the doubt, as sentences. */
   advice: string;
 }
 
@@ -65,7 +72,7 @@ const HOLDS: Record<DoubtKind, (volume: Volume) => boolean> = {
   split: isSplit,
 };
 
-/** Returns the kinds of its doubts, the most urgent first. */
+/** Returns the kinds of doubt that apply to the volume, the most urgent first. */
 export const doubtKinds = (volume: Volume): DoubtKind[] =>
   (Object.keys(HOLDS) as DoubtKind[]).filter((kind) => HOLDS[kind](volume));
 
@@ -75,14 +82,17 @@ export const doubtsOf = (volume: Volume, view: DoubtView, now?: Millis): Doubt[]
 export const doubtLine = ({ text, advice }: Doubt): string => `The ${text}. ${advice}`;
 
 /**
- * Returns how tasks can go on without the true copy. The ways that lose the least come first, and the last one gives up
- * all data. A volume that is known to be of a clustered store's member gets no way to older data for itself alone.
- * Without `now`, they name times and not ages, as a text must that is stored.
+ * Returns the options for running tasks without the true copy. Options that lose the least data come first, and the
+ * last one discards all data. For a known member of a clustered store, no option returns only this volume to older
+ * data. Without `now`, the texts have timestamps instead of ages, which a stored text needs.
  */
 export const waysWithout = (volume: Volume, view: DoubtView, now?: Millis): string[] =>
   new Phrases(volume, view, now).waysWithout();
 
-/** Undefined also where the managers restore the volume by themselves, so that no advice contradicts them. */
+/**
+ * Returns the volume's membership in a clustered store, if advice should consider it. Returns undefined if the managers
+ * restore the volume automatically, so that no advice contradicts them.
+ */
 export function findAdvisedMembership(volume: Volume, view: DoubtView): StoreMembership | undefined {
   const membership = findMembership(volume, view.services);
   if (!membership || isProtected(membership, view.cluster())) return membership;
@@ -166,7 +176,7 @@ const WORDS: Record<DoubtKind, (volume: Volume, say: Phrases) => Omit<Doubt, 'ki
   },
 };
 
-/** Names and commands for one volume. */
+/** Formats names, commands and advice for one volume. */
 class Phrases {
   readonly #volume: Volume;
   readonly #view: DoubtView;
@@ -221,7 +231,7 @@ class Phrases {
     ];
   }
 
-  /** Only the user knows whether a guess is right, so it gets the ways for both cases. */
+  /** If the membership is only guessed, just the user knows whether it is real, so the options cover both cases. */
   #listMemberWays(membership: StoreMembership): string[] {
     const recovery = this.#describeMemberRecovery(membership);
     if (!membership.isGuessed) return [recovery];

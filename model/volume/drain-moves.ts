@@ -1,4 +1,7 @@
-/** A drain that takes the volumes of the node's tasks along. */
+/**
+ * Drains a node with `--move-volumes`: the local volumes of the node's tasks move to other nodes together with the
+ * tasks.
+ */
 import { hasCode, messageOf, SwarmError, swarmError } from '../../lib/errors.js';
 import { groupBy } from '../../lib/group-by.js';
 import { collect } from '../../lib/listing.js';
@@ -25,15 +28,15 @@ import { placeOfData } from './sharing.js';
 type Access = ClusterAccess<'getCluster' | 'listVolumes' | 'listTasks' | 'moveVolume' | 'cancelVolumeOperation'>;
 
 export interface DrainMoves<Answer> {
-  /** One for each group of volumes that move together. `ref`: how a user names the volume. */
+  /** One entry for each group of volumes that move together. `ref` is the volume's name in commands. */
   moves: { volume: Volume; ref: string; answer: Answer }[];
-  /** The volumes whose moves the managers refuse. */
+  /** The volumes that the managers refuse to move. */
   staying: { volume: Volume; why: string }[];
   /** DRAIN_WITHOUT_MOVE, if `--move-volumes` is refused as a whole. */
   refusal: Error | undefined;
 }
 
-/** Returns all records of volumes. Throws USAGE if the managers keep none. */
+/** Returns the store's records of all volumes. Throws USAGE if the managers are too old to have any. */
 export async function movableVolumes(access: RecordAccess): Promise<VolumeRecords> {
   const records = await volumeRecords(access);
   if (tracksVolumes(records.cluster)) return records;
@@ -41,8 +44,8 @@ export async function movableVolumes(access: RecordAccess): Promise<VolumeRecord
 }
 
 /**
- * Throws DRAIN_WITHOUT_MOVE if the node has all the data of a service whose replicas follow no move. After the drain,
- * they would wait without an end, or all start empty.
+ * Throws DRAIN_WITHOUT_MOVE if the node has all the data of a service whose replicas are not bound to the volume, and
+ * so would not follow a move. After the drain, those replicas would wait forever, or all start empty.
  */
 export async function checkAllFollow(
   { cluster, call }: ClusterAccess<'listTasks'>,
@@ -73,7 +76,9 @@ export async function checkAllFollow(
   }
 }
 
-/** Returns what `withMoves` would do now. A move has no answer if the managers are too old for previews. */
+/**
+ * Returns what `drainWithMoves` would do now. A move's `answer` is undefined if the managers are too old for previews.
+ */
 export async function previewDrainMoves(
   access: ClusterAccess<'listTasks' | 'previewMove'>,
   node: Node,
@@ -96,8 +101,8 @@ export async function previewDrainMoves(
 }
 
 /**
- * Stores a move for each volume of the node that can move, and then runs `drain`. Each answer is the record with its
- * move. If it throws, nothing has changed.
+ * Starts a move for each movable volume of the node, and then runs `drain`. Each `answer` is the volume's record with
+ * its move. On an error, cancels the moves that it has started.
  */
 export async function withMoves(
   access: Access,
@@ -124,7 +129,7 @@ export async function withMoves(
   }
 }
 
-/** Returns the error with which a drain ends that has left volumes behind. */
+/** Returns the error for a drain that has left volumes behind. */
 export function makeVolumesLeftError(node: Node, { staying }: DrainMoves<unknown>): SwarmError {
   const name = nodeName(node);
   const [volumes, why] = [
@@ -161,7 +166,10 @@ async function requestMoves<Answer>(
   return { ...found, refusal: findRefusal(node, found, records) };
 }
 
-/** The drain goes on without a volume only if its tasks wait for it. Others would start empty on another node. */
+/**
+ * The drain may leave a volume behind only if its tasks wait for the volume. Other tasks would start empty on another
+ * node.
+ */
 function findRefusal(
   node: Node,
   { moves, staying }: Omit<DrainMoves<unknown>, 'refusal'>,
@@ -184,6 +192,6 @@ function findRefusal(
 }
 
 async function cancel({ cluster, call }: Access, volumes: readonly Volume[]): Promise<void> {
-  // A move that has ended meanwhile needs no cancel.
+  // Errors are ignored: a move that has finished meanwhile need not be cancelled.
   await Promise.allSettled(volumes.map((one) => cluster.cancelVolumeOperation({ ref: exactRef(one) }, call)));
 }

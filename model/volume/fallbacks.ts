@@ -1,4 +1,7 @@
-/** What can take the place of a true copy that is lost. The leader and all advice for users follow this one ranking. Pure. */
+/**
+ * Ranks the fallbacks that can replace a volume's true (authoritative) copy when it is lost: the database's standby, a
+ * backup, or an older copy. The leader and all advice for users follow this one ranking. Pure.
+ */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import type { Node, Volume, VolumeCopy } from '../../proto/types.js';
 import { isForcingFailover } from './activity.js';
@@ -7,7 +10,10 @@ import { restorableOf } from './restorable.js';
 import { isClone } from './standby.js';
 
 export type Fallback = {
-  /** The time of its data. Infinity: it has every confirmed write. -Infinity: unknown. */
+  /**
+   * The time of the fallback's data. Infinity means that it has every confirmed write, and -Infinity that the time is
+   * unknown.
+   */
   asOf: Millis;
 } & (
   | { kind: 'standby' | 'copy'; nodeId: string }
@@ -23,7 +29,7 @@ interface Nodes {
 export const isTrueCopyLost = ({ node_id, missing }: Volume, { nodes }: Nodes): boolean =>
   (nodes.get(node_id)?.status.state ?? 'down') === 'down' || missing !== 'present';
 
-/** Returns those that can be used now, the newest data first. */
+/** Returns the fallbacks that can be used now, the newest data first. */
 export function fallbacksOf(volume: Volume, { nodes }: Nodes): Fallback[] {
   const copies = volume.copies
     .filter(({ name }) => name === '')
@@ -39,7 +45,7 @@ export function fallbacksOf(volume: Volume, { nodes }: Nodes): Fallback[] {
     .sort((a, b) => Number(b.asOf > a.asOf) - Number(b.asOf < a.asOf));
 }
 
-/** Also if its node is down. */
+/** Returns the standby as a fallback, even if its node is down. */
 export function standbyFallback(volume: Volume): (Fallback & { nodeId: string }) | undefined {
   const { standby, generation, survey } = volume;
   if (standby?.generation !== generation || survey !== 'done') return undefined;
@@ -53,14 +59,17 @@ function backupFallback({ backup_status: status }: Volume): Fallback | undefined
   const { restored, last_good_at, last_snapshot } = status;
   if (!restored)
     return last_good_at ? { kind: 'backup', asOf: timeOf(restorableOf(status)?.until ?? last_good_at) } : undefined;
-  // Until the next backup, a restore repeats the last choice.
+  // Until the next backup, another restore would use the same backup as the last restore.
   return {
     kind: 'backup',
     asOf: timeOf(restored.at || (last_snapshot.startsWith(restored.snapshot) ? last_good_at : '')),
   };
 }
 
-/** The `since` of these is when the managers have learned of them, and not when they ceased to be the true copy. */
+/**
+ * For copies with these causes, `since` is when the managers discovered the copy, and not when it stopped being the
+ * true copy.
+ */
 const DISCOVERED: readonly VolumeCopy['cause'][] = ['found', 'guessed', 'replica', 'written'];
 
 function timeOfCopy(volume: Volume, copy: VolumeCopy): Millis {

@@ -1,6 +1,6 @@
 /**
- * A mark is a random id that tells one copy of a volume from any other volume of its name. The leader chooses it, and
- * the node keeps it beside the files. Whoever removes the volume removes the mark too.
+ * A mark is a random id that distinguishes one copy of a volume from any other volume with the same name. The leader
+ * chooses it, and the node keeps it beside the files. Removing the volume also removes the mark.
  */
 import type { VolumeFinding } from './calls/survey.js';
 
@@ -8,17 +8,23 @@ import type { VolumeFinding } from './calls/survey.js';
 export interface Expected {
   /** The volume has data on this node. */
   mustExist?: boolean;
-  /** "": they know none. */
+  /** Empty if the managers know no mark. */
   mark?: string | undefined;
 }
 
-/** Whether the node's volume is the copy with this mark. Without a mark to compare, any volume of the name is. */
+/**
+ * Whether the node's volume is the copy with this mark. If there is no mark to compare, any volume with the name
+ * matches.
+ */
 export const isSameCopy = (found: Pick<VolumeFinding, 'mark'> | undefined, mark = ''): boolean =>
   found !== undefined && (mark === '' || found.mark === undefined || found.mark === mark);
 
 const EPOCH = /\.epoch-(\d{1,15})$/;
 
-/** A database with a standby numbers its primaries. Of two copies, that with the higher epoch has replaced the other. */
+/**
+ * Returns the epoch in a mark. A database with a standby gets a higher epoch with each new primary. So of two copies,
+ * the one with the higher epoch has replaced the other.
+ */
 export const epochOf = (mark = ''): number => Number(EPOCH.exec(mark)?.[1] ?? 0);
 
 export const withEpoch = (mark: string, epoch: number): string =>

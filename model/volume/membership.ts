@@ -1,4 +1,7 @@
-/** Which volumes hold the data of one member of a clustered store. Such data is only valid beside that of its peers. Pure. */
+/**
+ * Finds the volumes that hold the data of one member of a clustered store, such as etcd. A member's data is only valid
+ * together with the data of its peers. Pure.
+ */
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Cluster, Service, ServiceSpec, Volume } from '../../proto/types.js';
 import { findQuorumGroup, looksClustered } from '../disruption/members.js';
@@ -22,10 +25,13 @@ export interface StoreMembership {
   isGuessed: boolean;
 }
 
-/** The same for all services of a stack that form one store. */
+/** Returns the store's name, which is the same for all services of a stack that form one store. */
 export const getStoreName = ({ quorum, name }: ServiceSpec): string => quorum?.group || name;
 
-/** Undefined: no member writes to the volume, or several share it. Like `looksClustered`, it ignores the defaults. */
+/**
+ * Returns undefined if no member writes to the volume, or if several members share it. Like `looksClustered`, ignores
+ * the cluster's defaults.
+ */
 export function findMembership(volume: Volume, lookup: ServiceLookup): StoreMembership | undefined {
   const service = volume.services
     .flatMap((name) => lookup.byName(name) ?? [])
@@ -41,7 +47,10 @@ export function findMembership(volume: Volume, lookup: ServiceLookup): StoreMemb
   return members.length > 1 && writers.length === 1 ? { service, services, members, isGuessed } : undefined;
 }
 
-/** Whether a restore of one member is refused. A guess counts only with the defaults that recognize members. */
+/**
+ * Whether restoring only this member is refused. A guessed membership counts only if the cluster's defaults recognize
+ * members.
+ */
 export const isProtected = ({ isGuessed, service }: StoreMembership, cluster: Cluster | undefined): boolean =>
   !isGuessed || findQuorumGroup(service.spec, cluster) !== undefined;
 

@@ -1,19 +1,22 @@
-/** The names of the local volumes that the store keeps records of. */
+/**
+ * Resolves the names of the local volumes that the store tracks. A mount's source may be a template. Its name is
+ * "stable" if it is the same on every node, and for every task of a slot.
+ */
 import { SwarmError } from '../../lib/errors.js';
 import type { Task, Volume } from '../../proto/types.js';
 import { localVolumes } from '../service/local-volumes.js';
 import { templateContext } from '../template/context.js';
 import { expandTemplate } from '../template/template.js';
 
-/** Returns how a program names one record in a request, whatever other records have its name. */
+/** Returns a reference for requests that selects exactly this record, even if other records have the same name. */
 export const exactRef = ({ id }: Pick<Volume, 'id'>): string => `:${id}`;
 
-/** The parts of a task that a name may depend on. */
+/** The fields of a task that a volume's name may depend on. */
 export type Mounter = Pick<Task, 'service_id' | 'service_name' | 'service_labels' | 'slot' | 'spec'>;
 
 /**
- * Returns the name that a mount's source has for the task. Undefined if the name depends on the node or on the task's
- * id: on another node, or for the next task, that is another volume anyway.
+ * Returns the volume name that a mount's source expands to for the task. Returns undefined if the name depends on the
+ * node or on the task's id: another node, or the next task, would get a different volume anyway.
  */
 export function lastingName(source: string, task: Mounter): string | undefined {
   if (!source.includes('{{')) return source;
@@ -21,7 +24,7 @@ export function lastingName(source: string, task: Mounter): string | undefined {
   return one === other ? one : undefined;
 }
 
-/** Returns the lasting names of the task's local volumes. */
+/** Returns the stable names of the task's local volumes. */
 export function volumeNamesOf(task: Mounter): string[] {
   if (task.spec.container_spec.mounts.length === 0) return [];
   return [...new Set(localVolumes(task.spec).flatMap((source) => lastingName(source, task) ?? []))];
@@ -39,7 +42,7 @@ export function isNamedBySlot(source: string, task: Mounter): boolean {
   return one !== undefined && other !== undefined && one !== other;
 }
 
-/** `id` stands for everything that differs between nodes and between the tasks of a slot. */
+/** `id` is used for every value that differs between nodes, or between the tasks of a slot. */
 function expanded(source: string, task: Mounter, id: string): string | undefined {
   try {
     return expandTemplate(
@@ -47,7 +50,7 @@ function expanded(source: string, task: Mounter, id: string): string | undefined
       templateContext({ ...task, id, node_id: id }, { id, hostname: id, architecture: id, os: id }),
     );
   } catch (error) {
-    if (error instanceof SwarmError) return undefined; // the node refuses the task with the reason
+    if (error instanceof SwarmError) return undefined; // the node rejects the task with the reason
     throw error;
   }
 }

@@ -1,4 +1,4 @@
-/** The words for an operation on a volume. Pure. */
+/** Texts for users about an operation on a volume, such as a move, a backup or a restore. Pure. */
 import { nanosToMillis, type Nanos } from '../../lib/clock.js';
 import type { Volume, VolumeOperation, VolumeProgress } from '../../proto/types.js';
 import { bytesSize } from '../../lib/human.js';
@@ -8,7 +8,7 @@ export type OperationName = VolumeOperation['kind'] | Exclude<VolumeOperation['p
 export const operationName = ({ kind, promotion }: VolumeOperation): OperationName =>
   promotion === 'none' ? kind : promotion;
 
-/** Returns what an operation under way is doing. */
+/** Describes what a running operation is doing. */
 export function operationDoing({ progress, attempts }: VolumeOperation, amount = amountOf): string {
   if (!progress) return 'waiting for its turn';
   const notes = [
@@ -19,9 +19,9 @@ export function operationDoing({ progress, attempts }: VolumeOperation, amount =
   return `${progress.step}${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`;
 }
 
-/** Returns the result of an operation that has ended. */
+/** Describes the result of a finished operation. */
 export const operationResult = ({ message, paused, promotion }: VolumeOperation): string =>
-  // The outage of a failover has begun before its hold.
+  // In a failover, the outage began before the tasks were stopped, so `paused` would understate it.
   message + (paused > 0 && promotion !== 'failover' ? `. Its tasks were stopped for ${duration(paused)}` : '');
 
 export function operationEnding(ref: string, operation: VolumeOperation): string {

@@ -1,4 +1,7 @@
-/** What a service asks for its volumes (`ServiceSpec.volumes`). */
+/**
+ * Helpers for a service's volume policies (`ServiceSpec.volumes`): backups, sharing, standby, and what happens when the
+ * volume's node is lost.
+ */
 import { sameMessage } from '../../proto/objects.js';
 import type { BackupPolicy, ServiceSpec, TaskSpec, VolumePolicy } from '../../proto/types.js';
 import { localVolumes } from '../service/local-volumes.js';
@@ -15,7 +18,7 @@ export const listArchivedVolumes = ({ name, volumes, task_template }: ServiceSpe
     .filter(({ backup }) => backup?.method === 'postgres' && ['', name].includes(backup.service))
     .map(({ source }) => source);
 
-/** Whether the policy asks for anything. Otherwise the cluster's setting applies. */
+/** Whether the policy sets anything. Otherwise the cluster's setting applies. */
 export const isChosen = ({ on_loss, backup, shared_by_tasks, standby }: VolumePolicy): boolean =>
   on_loss !== 'inherit' || backup !== null || shared_by_tasks || standby;
 
@@ -25,13 +28,19 @@ export function mountedOnly(policies: readonly VolumePolicy[], task: TaskSpec): 
   return policies.filter(({ source }) => sources.includes(source));
 }
 
-/** Whether the policies differ, and nothing else does. Such a change concerns no task. */
+/**
+ * Whether two specifications differ in their volume or backup policies, and in nothing else. Such a change affects no
+ * task.
+ */
 export const differsInPolicies = (before: ServiceSpec, after: ServiceSpec): boolean =>
   !sameMessage(policiesOf(before), policiesOf(after)) && sameMessage({ ...before, ...policiesOf(after) }, after);
 
 const policiesOf = ({ volumes, stack_backup }: ServiceSpec) => ({ volumes, stack_backup });
 
-/** Returns an earlier specification with the present policies of its stack, and of the volumes that both mount. */
+/**
+ * Returns `earlier` with the stack backup policy of `current`, and with the current policies of the volumes that both
+ * mount.
+ */
 export function withPoliciesOf(present: ServiceSpec, earlier: ServiceSpec): ServiceSpec {
   const mounted = namedVolumes(present.task_template);
   const own = earlier.volumes.filter(({ source }) => !mounted.includes(source));
@@ -39,7 +48,10 @@ export function withPoliciesOf(present: ServiceSpec, earlier: ServiceSpec): Serv
   return { ...earlier, volumes, stack_backup: present.stack_backup };
 }
 
-/** Returns the first task of a service, which need not exist yet, as far as the names of its volumes depend on it. */
+/**
+ * Returns a stand-in for the task in slot 1 of a service, with the fields that volume names depend on. The task need
+ * not exist.
+ */
 export const firstTaskOf = ({ name, labels, task_template }: ServiceSpec, id = name): Mounter => ({
   service_id: id,
   service_name: name,
@@ -48,7 +60,7 @@ export const firstTaskOf = ({ name, labels, task_template }: ServiceSpec, id = n
   spec: task_template,
 });
 
-/** The same for each of its slots. */
+/** Like `buildFirstSlotTask`, for each slot of the service. */
 export const slotsOf = (spec: ServiceSpec): Mounter[] =>
   Array.from({ length: spec.mode.replicated?.replicas || 1 }, (_, at) => ({ ...firstTaskOf(spec), slot: at + 1 }));
 
@@ -64,7 +76,8 @@ export function whyUntracked(spec: ServiceSpec, source: string): string | undefi
 }
 
 /**
- * What the setting of the cluster may be. A restore loses what was written since the backup, so it is never a default.
+ * The allowed values of the cluster's on-loss setting. A restore loses what was written since the backup, so it is
+ * never a default.
  */
 export const CLUSTER_ON_LOSS = 'wait or empty. Only a volume with x-backup can choose restore';
 

@@ -3,8 +3,9 @@ import { nameFromImage } from '../image/reference.js';
 import { plainTarget } from './anonymous.js';
 
 /**
- * Returns what kind of data a mount holds: the program, without registry and version, and the path. An image that was
- * built for a stack is named after the stack, so only its path counts.
+ * Returns a key for the kind of data in a mount, such as "postgres:/var/lib/postgresql/data": the image's name without
+ * registry and tag, and the path. An image that was built for a stack is named after the stack, so only the path counts
+ * for it.
  */
 export function purposeOf({ task_template }: ServiceSpec, { target }: Mount): string {
   const { image, never_pull } = task_template.container_spec;

@@ -1,4 +1,7 @@
-/** How people and commands name a volume and its copies. */
+/**
+ * How users and commands refer to a volume and its copies. Several records in the store may have the same volume name,
+ * so a reference may include the node: NODE:VOLUME.
+ */
 import type { Node, Volume, VolumeCopy } from '../../proto/types.js';
 import { nodeName } from '../node/name.js';
 import { isFollowed } from './copies.js';
@@ -13,16 +16,17 @@ export const namesIn = ({ nodes }: { nodes: Pick<ReadonlyMap<string, Node>, 'get
   },
 });
 
-/** A volume of an engine that a record knows. */
+/** A volume on some node's engine that is listed in a record of the store. */
 export interface KnownCopy {
   volume: Volume;
   nodeId: string;
-  /** In the engine. */
+  /** The name in the engine. */
   name: string;
+  /** `true` for the true copy: the authoritative copy, which tasks use. */
   state: VolumeCopy['state'] | 'true';
 }
 
-/** Returns the true copy first. */
+/** Returns all copies of the volume, the true copy first. */
 export function copiesOf(volume: Volume): KnownCopy[] {
   const own = { volume, nodeId: volume.node_id, name: volume.name, state: 'true' } as const;
   const others = volume.copies.map(({ node_id, name, state }) => ({
@@ -38,15 +42,16 @@ export function copiesOf(volume: Volume): KnownCopy[] {
 export const copyRef = ({ nodeId, name }: KnownCopy, names: Names): string => `${names.get(nodeId) ?? nodeId}:${name}`;
 
 /**
- * Returns those of the records of one name that a user means by it. The tasks of a global service may mount the volume
- * of a database too, and further replicas have their own. The user means the database's.
+ * Of several records with one name, returns those that a user most likely means. For example, the tasks of a global
+ * service may mount a volume with the name of a database's volume, and extra replicas have their own copies. The user
+ * means the database's volume.
  */
 export function meantOf(named: readonly Volume[]): readonly Volume[] {
   if (named.some(isFollowed)) return named.filter(isFollowed);
   return named.some(({ has_data }) => has_data) ? named.filter(({ has_data }) => has_data) : named;
 }
 
-/** Returns how a command names the volume. `all`: the records of the cluster, or those of its name. */
+/** Returns the reference to the volume for use in commands. `all` must include all records with the volume's name. */
 export function volumeRef(volume: Volume, all: readonly Volume[], names: Names): string {
   const others = all.filter(({ id, name }) => id !== volume.id && name === volume.name);
   const [meant, ...more] = meantOf([volume, ...others]);

@@ -1,14 +1,19 @@
-/** Where restic stores backups: the address of a target, and the repositories below it. */
+/**
+ * Where restic stores backups: the address of a backup target (S3, SFTP or a folder), and the repositories below it.
+ */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import type { BackupTargetSpec } from '../../proto/types.js';
 
-/** restic's own image. It has `ssh`. Versions before 0.18 do not report their errors as JSON. */
+/** restic's own image. It includes `ssh`. Versions before 0.18 do not report their errors as JSON. */
 export const DEFAULT_RESTIC_IMAGE = 'restic/restic:0.18.1';
 
-/** Stands for a volume's id in the repository of the managers' backups. No volume's name begins with "_". */
+/** Takes the place of a volume id for the repository of the managers' backups. No volume name begins with "_". */
 export const MANAGERS = '_managers';
 
-/** Folder of the index: a repository with one snapshot for each other one, since restic cannot list them. */
+/**
+ * The folder of the index: a repository with one snapshot for each other repository, since restic cannot list
+ * repositories.
+ */
 export const INDEX_FOLDER = '_index';
 
 /** `text` is the address in restic's syntax, without a slash at its end. */
@@ -19,7 +24,7 @@ export type TargetAddress =
 
 export interface RepositoryName {
   clusterId: string;
-  /** `Volume.id`, or MANAGERS. */
+  /** `Volume.id`, or MANAGERS_VOLUME_ID. */
   volumeId: string;
 }
 
@@ -27,7 +32,7 @@ const S3_FORM = 's3:https://HOST/BUCKET/PATH';
 const SFTP_FORMS = 'sftp:USER@HOST:/PATH or sftp://USER@HOST:PORT//PATH';
 const SSH_PORT = 22;
 const PORT_MAX = 65535;
-/** A name or an IPv4 address, or an IPv6 address in brackets. `ssh` would read a first "-" as an option. */
+/** A name or an IPv4 address, or an IPv6 address in brackets. `ssh` would read a leading "-" as an option. */
 const HOST = String.raw`(?<host>\w[\w.-]*|\[[\da-fA-F:.]+\])`;
 const USER = String.raw`(?<user>\w[\w.@-]*)`;
 const S3 = new RegExp(String.raw`^(?<scheme>https?://)?${HOST}(?::(?<port>\d+))?/(?<path>[^/].*)$`, 'i');
@@ -54,14 +59,17 @@ export function parseAddress(given: string): TargetAddress {
   throw invalid(address, `use ${S3_FORM}, ${SFTP_FORMS}, or the absolute path of a folder on the nodes`);
 }
 
-/** Whether it has "USER:PASSWORD@", also with slashes in the password, or a query, as signed links do. */
+/**
+ * Whether the address contains "USER:PASSWORD@" (the password may contain slashes), or a query string, as signed URLs
+ * do.
+ */
 function hasPassword(address: string): boolean {
   const rest = address.replace(/^(\w+:)?(\w+:(?=\/\/))?(\/\/)?/, '');
   return /^[^/@:[]*:(?!\d*\/)[^@]*@/.test(rest) || /\?.*=/.test(rest);
 }
 
 function parseS3(address: string, rest: string): TargetAddress {
-  // Other tools write s3://BUCKET/PATH. restic would take that bucket for a host.
+  // Other tools write s3://BUCKET/PATH. restic would mistake that bucket for a host.
   if (rest.startsWith('//'))
     throw invalid(address, `name the server too: ${S3_FORM}. That of Amazon is s3.REGION.amazonaws.com`);
   const { scheme = '', port, path } = S3.exec(rest)?.groups ?? {};
@@ -89,7 +97,10 @@ function checkUrlParts(address: string, port: string | undefined, path: string):
 const invalid = (value: string, expected: string): SwarmError =>
   swarmError('INVALID_FIELD', { field: 'address of a backup target', value, expected });
 
-/** Returns the address if the target has all that its kind needs. Throws MISSING_FIELD, and as `parseAddress`. */
+/**
+ * Checks that the target has all credentials that its kind needs, and returns its parsed address. Throws MISSING_FIELD,
+ * and the errors of `parseTargetAddress`.
+ */
 export function checkedAddress({ address: text, credentials, known_hosts }: BackupTargetSpec): TargetAddress {
   const address = parseAddress(text);
   const need = (value: string | undefined, field: string, expected: string): void => {
@@ -116,14 +127,14 @@ export const repositoryFolder = ({ clusterId, volumeId }: RepositoryName): strin
 export const repositoryAddress = (address: string, name: RepositoryName): string =>
   `${parseAddress(address).text}/${repositoryFolder(name)}`;
 
-/** Returns the address of the target, from that of one of its repositories. */
+/** Returns the address of a backup target, given the address of one of its repositories. */
 export const targetAddressOf = (repository: string): string => repository.split('/').slice(0, -2).join('/');
 
 export const indexAddress = (address: string): string => `${parseAddress(address).text}/${INDEX_FOLDER}`;
 
 /**
- * An id may contain a node's name, which can be any text. Odd bytes become "=" and two hex digits. With "%", restic
- * would decode them in some addresses and not in others.
+ * An id may contain a node's name, which can be any text. Unsafe bytes become "=" and two hex digits. With "%" as the
+ * escape character, restic would decode them in some addresses and not in others.
  */
 const folderName = (id: string): string =>
   id.replace(/^\.|[^\w.@-]/gu, (odd) => Buffer.from(odd).toString('hex').replace(/../g, '=$&'));

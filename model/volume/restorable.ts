@@ -1,11 +1,13 @@
-/** To which moments a volume can be restored, as far as its record knows. */
+/**
+ * The time span to which a database's volume can be restored from its WAL archive, according to the volume's record.
+ */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import type { BackupStatus } from '../../proto/types.js';
 import { later, type Span } from './spans.js';
 
 /**
- * Returns the span since the last gap or restore, by what the target has. Only the target knows earlier ones.
- * Undefined: the method keeps no log, or that has no base backup yet.
+ * Returns the restorable span since the last gap in the WAL or the last restore. Only the backup target knows earlier
+ * spans. Returns undefined if the backup method archives no WAL, or if there is no base backup yet.
  */
 export function restorableOf({ archive }: BackupStatus): Span | undefined {
   if (!archive?.has_base || archive.restorable_from === '') return undefined;
@@ -13,7 +15,7 @@ export function restorableOf({ archive }: BackupStatus): Span | undefined {
   return { from, until: later(from, stored) };
 }
 
-/** Returns how far the target is behind the database. Undefined: there is no log, or nothing of it can be restored. */
+/** Returns how far the WAL archive lags behind the database. Returns undefined if there is no restorable archive. */
 export function lagOf(status: BackupStatus, now: Millis): Millis | undefined {
   const span = restorableOf(status);
   return span && Math.max(0, now - parseTime(span.until));

@@ -1,4 +1,4 @@
-/** What the tests of a volume's restore have shown. */
+/** Evaluates the restore tests of a volume: trial restores that check a backup, and then discard the data. */
 import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { Volume, VolumeOperation } from '../../proto/types.js';
@@ -19,7 +19,7 @@ export function testProblem(volume: Volume, now: Millis): TestProblem | undefine
   if (!policy.backup.test_schedule) return undefined;
   const due = status.untested_since === '' ? nextTestAt(volume) : parseTime(status.untested_since);
   if (now <= due + limits.restore_test_overdue_ms) return undefined;
-  // A test that has just begun must not end the problem, and one that takes long must not cause it.
+  // A test that began in time is not overdue, however long it takes. A test that began late does not clear the problem.
   if (operation?.kind === 'test' && parseTime(operation.requested_at) <= due + limits.restore_test_overdue_ms)
     return undefined;
   const last = history.findLast(isScheduledTest);
@@ -30,7 +30,10 @@ export function testProblem(volume: Volume, now: Millis): TestProblem | undefine
   };
 }
 
-/** Returns the next time of the schedule. Infinity: there is none, or the first test still waits for a backup. */
+/**
+ * Returns the time of the next scheduled test. Returns Infinity if there is no schedule, or the first test is still
+ * waiting for a backup.
+ */
 export function nextTestAt({ policy, backup_status: { test_turn } }: Volume): Millis {
   const schedule = policy.backup?.test_schedule;
   return schedule && test_turn !== '' ? nextTime(schedule, parseTime(test_turn)) : Infinity;

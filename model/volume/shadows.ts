@@ -1,6 +1,7 @@
 /**
- * The engine mounts an anonymous volume at each VOLUME of an image, unless a mount has exactly that target. Below a
- * named volume, it shadows that folder: what the task writes there never reaches the named volume. Pure.
+ * The engine mounts an anonymous volume at each VOLUME of an image, unless a mount has exactly that target. Below the
+ * mount of a named volume, the anonymous volume shadows that folder: what the task writes there never reaches the named
+ * volume. Pure.
  */
 import type { AnonymousVolume } from '../../proto/gen/swarm/v1/AnonymousVolume.js';
 import type { Mount } from '../../proto/types.js';
@@ -10,7 +11,10 @@ import { lastingName, type Mounter } from './names.js';
 export const isWithin = (path: string, folder: string): boolean =>
   `${plainTarget(path)}/`.startsWith(`${plainTarget(folder)}/`);
 
-/** Returns the mount of the named volume that a VOLUME at `path` shadows. A user's own mount there is on purpose. */
+/**
+ * Returns the mount of the named volume that a VOLUME at `path` shadows. A mount that the user has put at `path` is
+ * intentional, and does not count.
+ */
 export function shadowedMount(mounts: readonly Mount[], path: string): Mount | undefined {
   const [innermost] = mounts
     .filter(({ target }) => isWithin(path, target))
@@ -22,7 +26,9 @@ export function shadowedMount(mounts: readonly Mount[], path: string): Mount | u
 export const isCacheOf = ({ service_labels, spec }: Mounter, path: string): boolean =>
   isCacheIn([service_labels, spec.container_spec.labels], path);
 
-/** Whether the task's anonymous volume at `path` shadows a folder of the volume `name`, and is no cache. */
+/**
+ * Whether the task's anonymous volume at `path` shadows a folder of the volume `name`, and is not labeled as a cache.
+ */
 export function shadows(task: Mounter, path: string, name: string): boolean {
   const mount = shadowedMount(task.spec.container_spec.mounts, path);
   return mount !== undefined && lastingName(mount.source, task) === name && !isCacheOf(task, path);
@@ -30,11 +36,14 @@ export function shadows(task: Mounter, path: string, name: string): boolean {
 
 /** Data that a task has written to an anonymous volume. */
 export interface StrayData extends AnonymousVolume {
-  /** It is below the mount of the named volume. */
+  /** Whether the anonymous volume is below the mount of the named volume. */
   isShadow: boolean;
 }
 
-/** `tasks`: those with the volume `name` on one node. `anonymous`: what that node reports. The largest comes first. */
+/**
+ * Returns the data that tasks have written to anonymous volumes, the largest first. `tasks` are the tasks on one node
+ * that mount the volume `name`, and `anonymous` is what that node reports.
+ */
 export const strayData = (
   name: string,
   tasks: readonly Mounter[],

@@ -1,4 +1,7 @@
-/** Which data the tasks of a volume with `x-shared` use. The leader and the plan both ask here. Pure. */
+/**
+ * Chooses which copy of a volume the services with `x-shared` use together. The leader and the deploy plan both call
+ * this, so that they agree. Pure.
+ */
 import { isWanted } from '../task/state.js';
 import type { Node, Task, Volume } from '../../proto/types.js';
 import { isFollowed, isUsedBy } from './copies.js';
@@ -7,26 +10,26 @@ import { isFollowed, isUsedBy } from './copies.js';
 export interface Mounting {
   name: string;
   writes: boolean;
-  /** Whether it has `x-shared`. */
+  /** Whether the service has `x-shared` for the volume. */
   shares: boolean;
-  /** Its tasks with the volume. */
+  /** The service's tasks that mount the volume. */
   tasks: readonly Task[];
 }
 
 export interface Candidates {
-  /** The records of the volume's name, of which replicas without `x-shared` have left one for each node. */
+  /** The store's records with the volume's name. Replicas without `x-shared` leave one record for each node. */
   records: readonly Volume[];
   nodeOf: (volume: Volume) => Node | undefined;
-  /** Whether a service with `x-shared` may run where the true copy is. */
+  /** Whether a service with `x-shared` may run on the node with this record's data. */
   suits: (volume: Volume) => boolean;
 }
 
-/** Returns the node with the task's data. One that waits for a node has that of the last task of its slot. */
+/** Returns the node with the task's data. For an unassigned task, that is the node of the previous task in its slot. */
 export const placeOfData = ({ node_id, data_node_id }: Task): string => node_id || data_node_id;
 
 /**
- * Returns the record to which all services with `x-shared` are bound. Undefined: they need a new one. A copy that only
- * readers have had is empty or out of date, so one of a writer comes first.
+ * Returns the record to which all services with `x-shared` are bound, or undefined if they need a new record. A copy
+ * that was only read is empty or outdated, so a writer's copy is preferred.
  */
 export function recordToShare(users: readonly Mounting[], { records, nodeOf, suits }: Candidates): Volume | undefined {
   const isOf = (volume: Volume, { name, tasks }: Mounting): boolean =>
@@ -45,6 +48,6 @@ export function recordToShare(users: readonly Mounting[], { records, nodeOf, sui
     (volume) => nodeOf(volume)?.status.state === 'ready',
   ];
   const best = merits.reduce((left, has) => (left.some(has) ? left.filter(has) : left), records.filter(isCandidate));
-  // The plan must name the copy that the leader will choose, so a tie is decided by what never changes.
+  // The plan must name the copy that the leader will choose, so ties are broken by the immutable id.
   return best.toSorted((a, b) => (a.id < b.id ? -1 : 1))[0];
 }

@@ -1,10 +1,13 @@
-/** What `x-standby` requires. Stack files and the managers both check it, each from its own form of a service. Pure. */
+/**
+ * The requirements for `x-standby`, a second PostgreSQL server that can take over. Stack files and managers both check
+ * them, each by converting its own form of a service to a StandbyCandidate. Pure.
+ */
 import type { BackupPolicy } from '../../proto/types.js';
 import { EXEC_LABEL, isExecOff } from '../labels.js';
 import { placeholdersIn } from '../variables/placeholders.js';
 
 export interface StandbyCandidate {
-  /** Replicated, with at most one replica and no autoscaling. */
+  /** The service is replicated, with at most one replica and no autoscaling. */
   isSingle: boolean;
   isInPod: boolean;
   hasOverlay: boolean;
@@ -13,8 +16,9 @@ export interface StandbyCandidate {
   labels: Record<string, string>;
   isReadOnly: boolean;
   hasSubpath: boolean;
-  /** Local volumes, which bind the task to their node. */
+  /** The service's other local volumes, which bind the task to their node. */
   otherVolumes: readonly string[];
+  /** Why the store has no record of the volume, if it has none. */
   whyUntracked: string | undefined;
   isShared: boolean;
   mayStartEmpty: boolean;
@@ -45,7 +49,7 @@ function serviceFault({
   return findCommandFault(args);
 }
 
-/** A script in place of the image's command may start a standby, or only a client. */
+/** Whether the command starts the server directly. A custom script might start a standby, or only a client. */
 export const startsPostgres = (args: readonly string[]): boolean => /^(postgres$|-)/.test(args[0] ?? 'postgres');
 
 export function findCommandFault(args: readonly string[]): string | undefined {
@@ -54,13 +58,13 @@ export function findCommandFault(args: readonly string[]): string | undefined {
     return `its command cannot be checked, since ${sealed} is sealed. If it is no password, store it with "swarm stack env set --plain"`;
   if (!startsPostgres(args))
     return 'the command must be "postgres" with options, or only options, since the standby runs it too';
-  // PostgreSQL ignores the case of a setting's name, and takes dashes for underscores.
+  // PostgreSQL ignores the case of a setting's name, and treats dashes as underscores.
   if (args.some((arg) => /^(--|-c\s*)?synchronous[_-]standby[_-]names=/i.test(arg)))
     return 'the managers set synchronous_standby_names: remove it from the command';
   return undefined;
 }
 
-/** PostgreSQL ignores the case of a setting's name, and takes dashes for underscores. */
+/** PostgreSQL ignores the case of a setting's name, and treats dashes as underscores. */
 const FILE_SETTING = /^(?:--|-c\s*)?(?:config|hba|ident)[_-]file=(.+)/i;
 
 /** Returns the files and folders in which the command tells the server to look for its settings. */

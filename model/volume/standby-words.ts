@@ -1,4 +1,4 @@
-/** The words for the standby of a database, which the plan, the CLI and the web UI share. Pure. */
+/** Texts for users about the standby of a database, shared by the deploy plan, the CLI and the web UI. Pure. */
 import { bytesSize } from '../../lib/human.js';
 import type { Volume } from '../../proto/types.js';
 import { isPromoting } from './activity.js';
@@ -18,7 +18,9 @@ export function standbyState(volume: Volume): string {
   return volume.standby?.waits_for ? `${state}: ${volume.standby.waits_for}` : state;
 }
 
-/** The leader records whole MiB. "": the standby may not be connected, so its lag is not known. */
+/**
+ * The leader records the lag in whole MiB. Returns "" if the lag is unknown, because the standby may not be connected.
+ */
 export function standbyLag(volume: Volume): string {
   const bytes = volume.standby?.lag_bytes ?? 0;
   if (bytes > 0) return `${bytesSize(bytes)} of WAL`;

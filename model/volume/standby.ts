@@ -1,24 +1,27 @@
-/** What the record of a volume says about the standby of its database. */
+/**
+ * Reads the state of a database's standby from the record of the primary's volume. The standby is a second PostgreSQL
+ * server that replicates the primary. Its own volume is called a clone.
+ */
 import type { Volume, VolumeCopy } from '../../proto/types.js';
 import { STACK_LABEL, STANDBY_LABEL } from '../labels.js';
 import { withEpoch } from './marks.js';
 
-/** The standby's role in the database. The name of its replication slot begins with it. */
+/** The standby's role in the database. The name of its replication slot begins with this name. */
 export const STANDBY_ROLE = 'swarm_standby';
 
 export const wantsStandby = ({ in_use, policy }: Volume): boolean => in_use && policy.standby;
 
-/** Whether the standby has every confirmed commit of the true copy, and waits to take over. */
+/** Whether the standby has every confirmed commit of the primary, and is ready to take over. */
 export const isInSync = ({ standby, generation }: Volume): boolean =>
   standby?.phase === 'in_sync' && standby.generation === generation;
 
-/** Whether these labels are those of a standby's service or its secret. They belong to no stack. */
+/** Whether these are the labels of a standby's service or secret, which belong to no stack. */
 export const isStandby = (labels: Record<string, string>): boolean =>
   labels[STANDBY_LABEL] !== undefined && labels[STACK_LABEL] === undefined;
 
-/** Of a standby's service and of its secret. `id`: that of the standby. */
+/** Returns the name of the service and the secret of the standby with this id. */
 export const standbyName = (id: string): string => `swarm-standby-${id}`;
-/** With the node in its name, the volume gets no record. */
+/** The name contains the node's id, so the store creates no record for this volume. */
 export const cloneVolume = (id: string, nodeId: string): string => `${standbyName(id)}-${nodeId}`;
 export const isClone = ({ name }: VolumeCopy): boolean => name.startsWith(standbyName(''));
 
@@ -29,9 +32,12 @@ export function awaitsSync(volume: Volume): boolean {
   return wantsStandby(volume) && volume.has_data && !isInSync(volume) && !needsUser;
 }
 
-/** Returns the present and former standbys that have a volume. */
+/** Returns the current and former standbys that have a volume. */
 export const clonesOf = ({ standby }: Volume): [id: string, nodeId: string][] =>
   Object.entries({ ...standby?.left, ...(standby?.id && { [standby.id]: standby.node_id }) });
-/** The true copy has its mark from the standby that it once was, whose volume the promotion has emptied. */
+/**
+ * Leaves out the standby that was promoted, whose volume the promotion has emptied. That standby's id has become the
+ * volume's mark.
+ */
 export const filledClones = (volume: Volume): [id: string, nodeId: string][] =>
   clonesOf(volume).filter(([id]) => id !== withEpoch(volume.mark, 0));

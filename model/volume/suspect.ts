@@ -1,4 +1,7 @@
-/** Whether a backup is too small to count, and the words for one that is. Pure. */
+/**
+ * Detects and describes suspect backups. A backup is suspect if it is empty, or much smaller than the last good backup.
+ * It is stored, but does not count as good until a user accepts it. Pure.
+ */
 import { bytesSize } from '../../lib/human.js';
 import { limits } from '../../lib/limits.js';
 import { shellQuote } from '../../lib/shell-quote.js';
@@ -14,8 +17,8 @@ export const isEmpty = ({ kind, bytes }: Size): boolean =>
   bytes <= (kind === 'dump' ? limits.backup_empty_dump_bytes : 0);
 
 /**
- * `good`: the backups that count in its repository, oldest first. Only one of the same kind is a measure, since a dump
- * is much smaller than the files. `emptyAccepted`: as in BackupStatus.
+ * `good` are the good backups in the repository, oldest first. Only a backup of the same kind is a valid baseline,
+ * since a dump is much smaller than the files. `emptyAccepted` means that a user has accepted an empty backup.
  */
 export function isSuspect(backup: Size, good: readonly Size[], emptyAccepted: boolean): boolean {
   const last = good.findLast(({ kind }) => kind === backup.kind);
@@ -24,8 +27,9 @@ export function isSuspect(backup: Size, good: readonly Size[], emptyAccepted: bo
 }
 
 /**
- * A set has all volumes of its stack. Many stay empty for good, and spool folders become empty again. One with a
- * schedule of its own is compared at any size, since this backup becomes the measure of its next one.
+ * A more lenient test for a volume in a backup set, which includes all volumes of a stack: many stay empty forever, and
+ * spool folders become empty again. A volume with its own schedule is compared at any size, since this backup becomes
+ * the baseline of its next backup.
  */
 export function isSuspectInSet(
   backup: Size,
@@ -46,7 +50,7 @@ export function suspectSizes({ suspect, last_good_at, last_bytes }: BackupStatus
     : size;
 }
 
-/** Returns sentences with the commands that end the doubt. `ref`: how commands name the volume. */
+/** Returns the commands that deal with a suspect backup, as sentences. `ref` is the volume's name in commands. */
 export function suspectAdvice({ suspect, last_snapshot, last_bytes }: BackupStatus, ref: string): string {
   const volume = shellQuote(ref);
   const hasFuller = last_snapshot !== '' && last_bytes > (suspect?.bytes ?? 0);

@@ -1,9 +1,10 @@
 /**
- * Keeps the password of the managers' backups from workers. Pure.
+ * Keeps workers from learning the password of the managers' backups. Pure.
  *
- * A worker that backs up a volume gets the password of its target, which opens every repository there. A second key for
- * each repository would not do: a worker can write to the target, and so swap the repository that a manager opens. So
- * one password serves either the managers or the workers, and all rules are about the targets that have the same one.
+ * A worker that backs up a volume gets the password of the backup target, which opens every repository there. A
+ * separate key for each repository would not help: a worker can write to the target, and so swap the repository that a
+ * manager opens. So one password serves either the managers or the workers, and each rule applies to all targets that
+ * have the same password.
  */
 import type { BackupTarget, BackupTargetSpec, Node, Service, Volume } from '../../proto/types.js';
 import { usesTarget } from '../stack/backup.js';
@@ -16,20 +17,22 @@ export interface PasswordView {
   backupTargets: { values(): Iterable<BackupTarget> };
 }
 
-/** Such a node has all credentials on its disk, or is about to get them. */
+/** A manager has all credentials on its disk, and a node that is being promoted is about to get them. */
 export const hasStore = (node: Node | undefined): boolean =>
   node !== undefined && (node.spec.role === 'manager' || node.manager_status !== null);
 
 export const hasWorkers = ({ nodes }: PasswordView): boolean => ![...nodes.values()].every(hasStore);
 
-/** The backups stay when their schedule ends. Even a run that has failed may have stored one. */
+/** The managers' backups remain after their schedule is removed. Even a failed run may have stored a backup. */
 export const holdsManagers = ({ spec, managers_status }: BackupTarget): boolean =>
   spec.managers_schedule !== '' || managers_status.last_turn !== '';
 
 export const hasSamePassword = (a: BackupTargetSpec, b: BackupTargetSpec): boolean =>
   Boolean(a.credentials?.password) && a.credentials?.password === b.credentials?.password;
 
-/** Returns the target, and the others that have its password. It may be one that is not stored, or not in this form. */
+/**
+ * Returns `target`, and the other targets with the same password. `target` may be new or modified, and not stored yet.
+ */
 const groupOf = ({ backupTargets }: PasswordView, target: BackupTarget): BackupTarget[] => [
   target,
   ...[...backupTargets.values()].filter(({ id, spec }) => id !== target.id && hasSamePassword(spec, target.spec)),
@@ -48,8 +51,8 @@ const hasUsed = ({ backup_status: { repository, restored } }: Volume, { spec }: 
   (repository !== '' && targetAddressOf(repository) === parseAddress(spec.address).text);
 
 /**
- * Returns who has got the password. Older versions have not recorded that, so the volumes must tell. It stays
- * `unrecorded` if the target is for volumes that no worker has backed up so far.
+ * Returns which nodes have received the password through this target. Older versions did not record that, so it is
+ * inferred from the volumes. It stays `unrecorded` if the target is for volumes that no worker has backed up so far.
  */
 function knownTo(view: PasswordView, target: BackupTarget): BackupTarget['password_known_to'] {
   if (target.password_known_to !== 'unrecorded') return target.password_known_to;
@@ -60,15 +63,16 @@ function knownTo(view: PasswordView, target: BackupTarget): BackupTarget['passwo
   return volumes.length > 0 || hasServices(view, target) ? 'unrecorded' : 'managers';
 }
 
-/** Returns the same for the password of the target, which others may have too. */
+/** Returns which nodes have received the target's password, through any target that has this password. */
 export function passwordKnownTo(view: PasswordView, target: BackupTarget): BackupTarget['password_known_to'] {
   const all = groupOf(view, target).map((each) => knownTo(view, each));
   return (['workers', 'unrecorded'] as const).find((who) => all.includes(who)) ?? 'managers';
 }
 
 /**
- * Returns the target with the managers' backups for which the password of this one is reserved. Undefined: workers may
- * get it. They also may if an older version has used it for both, since an upgrade must end no backups.
+ * Returns the target with the managers' backups for which the password of `target` is reserved. Returns undefined if
+ * workers may get the password. That is also the case if an older version has used it for both purposes, since an
+ * upgrade must not break any backups.
  */
 export function reservedFor(view: PasswordView, target: BackupTarget): BackupTarget | undefined {
   const holder = groupOf(view, target).find(holdsManagers);
@@ -76,8 +80,9 @@ export function reservedFor(view: PasswordView, target: BackupTarget): BackupTar
 }
 
 /**
- * Returns what is wrong with a target that holds the managers' backups. `exposed`: workers have its password, or will
- * get it. `blocking`: volumes need its password, and so cannot be backed up on a worker.
+ * Returns the problem of a target that holds the managers' backups, if any.
+ * - `exposed`: workers have its password, or will get it.
+ * - `blocking`: volumes need its password, and so cannot be backed up on a worker.
  */
 export function sharingOf(view: PasswordView, target: BackupTarget): 'exposed' | 'blocking' | undefined {
   if (!holdsManagers(target)) return undefined;

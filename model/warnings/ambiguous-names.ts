@@ -5,6 +5,7 @@ import { describeNameConflicts } from '../network/ambiguous-names.js';
 import { storedNetworks, usesMesh } from '../network/needs.js';
 import { specsAfter, type Proposal, type RuleAccess } from './proposal.js';
 
+/** Returns a key of the settings that determine which DNS names a service has and sees. */
 function describeMembership(spec: ServiceSpec): string {
   const { labels, task_template: template } = spec;
   return JSON.stringify([
@@ -15,7 +16,10 @@ function describeMembership(spec: ServiceSpec): string {
   ]);
 }
 
-/** Names what is ambiguous because of these services, or for them. Without a plan, only if their names change. */
+/**
+ * Warns about DNS names that the changed services make ambiguous, or that are ambiguous for them. Outside a deploy
+ * plan, checks only services whose names or networks change.
+ */
 export async function warnOfAmbiguousNames(proposal: Proposal, access: RuleAccess): Promise<string[]> {
   const judged = proposal.services
     .filter(({ spec }) => storedNetworks(spec.task_template).length > 0)

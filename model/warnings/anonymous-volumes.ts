@@ -1,4 +1,4 @@
-/** Warns in a plan of data in anonymous volumes, which no later task gets. */
+/** Warns in a deploy plan about data in anonymous volumes, which a task's successor does not get. */
 import { SwarmError } from '../../lib/errors.js';
 import { groupBy } from '../../lib/group-by.js';
 import { someOf } from '../../lib/some-of.js';
@@ -16,8 +16,8 @@ import { shadowedMount } from '../volume/shadows.js';
 import type { Proposal } from './proposal.js';
 
 /**
- * Says it when a service gets such a volume, and again only when tasks that have written to one are about to be
- * replaced. So a deploy that replaces no task asks no node.
+ * Warns when a service gets an anonymous volume, and again only when tasks that have written to one are about to be
+ * replaced. So a deploy that replaces no task queries no node.
  */
 export async function anonymousVolumeWarnings(
   { services, forecast }: Proposal,
@@ -25,7 +25,7 @@ export async function anonymousVolumeWarnings(
 ): Promise<string[]> {
   if (!forecast) return [];
   const replaced = [...new Set(forecast.restarted.map(({ service_name }) => service_name))];
-  // A job that borrows the image of a database for its client has nothing to keep.
+  // A job that uses a database's image only for its client has no data to keep.
   const changed = services.filter(({ spec, before }) => !isJob(spec) && (!before || mayGainVolumes(spec, before)));
   const asked = [...new Set(changed.flatMap(({ spec, before }) => [spec, before ?? spec].map(imageOf)))];
   const [listed, found] = await Promise.all([
@@ -67,25 +67,28 @@ const imageOf = ({ task_template }: ServiceSpec): string => task_template.contai
 
 const mountsOf = ({ task_template }: ServiceSpec): Mount[] => task_template.container_spec.mounts;
 
-/** A mount that is gone may uncover a VOLUME of the image. */
+/** A removed mount may uncover a VOLUME of the image. */
 const mayGainVolumes = (spec: ServiceSpec, before: ServiceSpec): boolean =>
   imageOf(spec) !== imageOf(before) ||
   mountsOf(before).some(({ target }) => !mountsOf(spec).some((mount) => mount.target === target));
 
-/** At a first deploy, no node has the image yet. */
+/** Returns the VOLUME paths of well-known images, since at a first deploy no node has the image yet. */
 function knownVolumesOf(image: string): string[] {
   const major = postgresMajorOf(image);
   return typeof major === 'number' ? [postgresVolumeOf(major)] : [];
 }
 
-/** An older manager does not have the call. */
+/** Older managers do not support these calls. */
 const orNothing = <Answer>(asked: Promise<Answer>): Promise<Answer | undefined> =>
   asked.catch((error: unknown) => {
     if (error instanceof SwarmError) return undefined;
     throw error;
   });
 
-/** Tasks that write nothing there have their data elsewhere, as with PGDATA. */
+/**
+ * Warns about a VOLUME of the image that shadows a folder of a named volume. If running tasks write nothing there,
+ * their data is elsewhere, as with PGDATA, and there is no warning.
+ */
 function shadowWarnings(spec: ServiceSpec, declared: readonly string[], present: readonly AnonymousVolume[]): string[] {
   const had = present.map(({ target }) => plainTarget(target));
   const written = present.filter(({ is_written }) => is_written).map(({ target }) => plainTarget(target));
@@ -101,7 +104,10 @@ function shadowWarnings(spec: ServiceSpec, declared: readonly string[], present:
   });
 }
 
-/** `declared`: by a new image. `had`: the paths at which the service has anonymous volumes already. */
+/**
+ * `declared` are the VOLUME paths of a new image, and `knownTargets` the paths at which the service already has
+ * anonymous volumes.
+ */
 function newVolumeWarnings(spec: ServiceSpec, declared: readonly string[], had: readonly string[]): string[] {
   const targets = anonymousTargets(spec, declared).filter(
     (target) => !had.includes(target) && !isCache(spec, target) && !shadowedMount(mountsOf(spec), target),

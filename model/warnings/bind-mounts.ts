@@ -1,4 +1,7 @@
-/** Warns about changes of services that write to folders of the host, if a task may run without their data. */
+/**
+ * Warns about changes of services that write to bind-mounted host folders, if a task may end up on a node without that
+ * data.
+ */
 import { groupBy } from '../../lib/group-by.js';
 import { collect } from '../../lib/listing.js';
 import { shellQuote } from '../../lib/shell-quote.js';
@@ -34,7 +37,7 @@ export async function bindMountWarnings(proposal: Proposal, access: RuleAccess):
   });
 }
 
-/** The task of a global service never changes its node. */
+/** Returns no folders for a global service, whose tasks never change their node. */
 function foldersOf(spec: ServiceSpec): string[] {
   if (spec.mode.global || spec.mode.global_job) return [];
   return unsharedFolders(spec);
@@ -75,7 +78,7 @@ function movedWarnings(spec: ServiceSpec, forecast: Forecast): string[] {
   });
 }
 
-/** Warns if other services keep writing to the folder that this one leaves. */
+/** Warns if other services keep writing to the folder that this service leaves behind. */
 function splitWarnings({ name }: ServiceSpec, from: Node, path: string, { previews }: Forecast): string[] {
   const moves = (other: string): boolean => previews.some((one) => one.name === other && one.moved_task_ids.length > 0);
   const staying = entryOf(from, path)?.services.filter((other) => !moves(other)) ?? [];
@@ -86,7 +89,7 @@ function splitWarnings({ name }: ServiceSpec, from: Node, path: string, { previe
   ];
 }
 
-/** Warns once: when the service gets the folder, or loses what has kept it on one node. */
+/** Warns only once: when the service gets the folder, or loses whatever has pinned it to one node. */
 function roamingWarnings({ spec, before }: Change, facts: Facts): string[] {
   const known = before ? roamingFolders(before, facts) : [];
   const folders = roamingFolders(spec, facts).filter((folder) => !known.includes(folder));
@@ -104,8 +107,8 @@ function roamingWarnings({ spec, before }: Change, facts: Facts): string[] {
 }
 
 /**
- * Returns the folders to which nothing ties the service's tasks. A single task returns to its folder, and one that
- * waits for its volume leaves only with a move, which has a warning of its own.
+ * Returns the folders whose node the service's tasks are not pinned to. A single task is pinned, since it returns to
+ * its folder. So is a task that waits for its volume: it leaves only with a volume move, which has its own warning.
  */
 function roamingFolders(spec: ServiceSpec, facts: Facts): string[] {
   const { records } = facts;
@@ -120,7 +123,7 @@ function roamingFolders(spec: ServiceSpec, facts: Facts): string[] {
 const openNodes = (spec: ServiceSpec, facts: Facts): Node[] =>
   nodesFor(spec, facts).filter((node) => node.spec.availability !== 'drain' && !node.status.has_left);
 
-/** Returns the one node to which its folders, a volume or constraints tie the service. */
+/** Returns the node to which the service is pinned by its folders, a volume or constraints, if there is exactly one. */
 function homeOf(spec: ServiceSpec, facts: Facts): Node | undefined {
   const ids = facts.records ? needsOf(spec, facts.records).flatMap(({ record }) => record?.node_id || []) : [];
   const withData = facts.nodes.filter(

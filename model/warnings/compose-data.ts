@@ -1,4 +1,7 @@
-/** Says which data of Docker Compose a stack takes over, and which it would start without. Pure. */
+/**
+ * Warns about the data of Docker Compose projects on the nodes: which data a stack takes over, and which it would start
+ * without. Pure.
+ */
 import { shellQuote } from '../../lib/shell-quote.js';
 import { someOf } from '../../lib/some-of.js';
 import type { ComposeMount } from '../../proto/gen/swarm/v1/ComposeMount.js';
@@ -15,12 +18,12 @@ export interface ComposeFacts {
   stack: string;
   services: Proposal['services'];
   projects: readonly ComposeProject[];
-  /** Names of the volumes that the stack has not used so far, and those of them that no node has. */
+  /** `added`: the volumes that the stack has not used so far. `missing`: those of them that no node has. */
   added: readonly string[];
   missing: readonly string[];
 }
 
-/** Keys such as "db" are common, so there may be many projects with one. */
+/** Volume keys such as "db" are common, so many projects may match. */
 const CANDIDATES_MAX = 3;
 
 export const dataWarnings = (facts: ComposeFacts): string[] => [
@@ -39,7 +42,10 @@ function takenOver({ name, node, volumes }: ComposeProject, { stack, added }: Co
   ];
 }
 
-/** A project that is down has left only the names of its volumes. So a similar name is all that speaks for one. */
+/**
+ * Warns if a Compose project with another name has volumes with the same keys. A project that is down has left only its
+ * volumes, so a similar project name is the only hint at the right one.
+ */
 function otherNameWarnings(facts: ComposeFacts): string[] {
   const { stack, projects } = facts;
   const candidates = projects
@@ -58,7 +64,10 @@ function otherNameWarnings(facts: ComposeFacts): string[] {
   });
 }
 
-/** Whether the stack has a new volume with this key. Containers that mount it elsewhere belong to another program. */
+/**
+ * Whether the stack has a new volume with the key of this Compose volume. If Compose's containers mount it at another
+ * path, they run another program.
+ */
 function isWanted({ key, name }: ComposeVolume, { containers }: ComposeProject, facts: ComposeFacts): boolean {
   const own = `${facts.stack}_${key}`;
   const users = facts.services.filter(({ spec }) => localVolumes(spec.task_template).includes(own));
@@ -70,7 +79,9 @@ function isWanted({ key, name }: ComposeVolume, { containers }: ComposeProject, 
   return theirs.length === 0 || theirs.some((target) => ours.includes(target));
 }
 
-/** Compose's containers also have data in folders and anonymous volumes, which no name leads a new service to. */
+/**
+ * Warns about data in Compose's bind mounts and anonymous volumes, which a new service cannot find by a volume name.
+ */
 function leftWarnings({ node, containers }: ComposeProject, { stack, services, missing }: ComposeFacts): string[] {
   const warn = (spec: ServiceSpec, { type, source, target, read_only }: ComposeMount): string[] => {
     const { mounts } = spec.task_template.container_spec;

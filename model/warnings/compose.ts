@@ -1,4 +1,6 @@
-/** Warns in the plan of a stack of what Docker Compose has on the nodes: containers that still run, and their data. */
+/**
+ * Warns in a stack's deploy plan about what Docker Compose has on the nodes: containers that still run, and their data.
+ */
 import { SwarmError } from '../../lib/errors.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { someOf } from '../../lib/some-of.js';
@@ -11,14 +13,14 @@ import { shortName, STACK_LABEL } from '../labels.js';
 import { dataWarnings, type ComposeFacts } from './compose-data.js';
 import type { Proposal } from './proposal.js';
 
-/** Something that a service and a container of Compose cannot both have. */
+/** A resource that a service and a Compose container cannot both use. */
 interface Claim {
   kind: 'volume' | 'folder' | 'port';
   name: string;
   isReadOnly: boolean;
 }
 
-/** There are no warnings if the manager is older, or the caller is no administrator. */
+/** There are no warnings if the manager is older, or the caller is not an administrator. */
 export async function composeWarnings(
   { services, forecast, filled = [] }: Proposal,
   { cluster, call }: ClusterAccess<'findComposeProjects'>,
@@ -36,7 +38,7 @@ export async function composeWarnings(
     const { projects, existing_volumes } = await cluster.findComposeProjects({ volumes, is_quick }, call);
     const missing = volumes.filter((name) => !existing_volumes.includes(name) && !filled.includes(name));
     const facts: ComposeFacts = { stack, services, projects, added: volumes, missing };
-    // Another project may share a folder on purpose, and is named only once.
+    // Another project may share a folder on purpose, so it is only reported when the stack first claims the resource.
     const running = projects.flatMap((one) => runningWarnings(one, one.name === stack ? claims : added, facts));
     return [...running, ...dataWarnings(facts)];
   } catch (error) {
@@ -52,7 +54,7 @@ function claimOfMount({ type, source: name, read_only: isReadOnly }: Omit<Compos
   return type === 'bind' && mayHaveData(name) ? [{ kind: 'folder', name, isReadOnly }] : [];
 }
 
-/** `port`: as in "tcp/8080". */
+/** `port` has the form "tcp/8080". */
 const claimOfPort = (port: string): Claim => ({
   kind: 'port',
   name: port.split('/').reverse().join('/'),
@@ -69,7 +71,7 @@ const claimsOf = ({ task_template, endpoint_spec }: ServiceSpec): Claim[] => [
 function collide(a: Claim, b: Claim): boolean {
   if (a.kind !== b.kind || (a.isReadOnly && b.isReadOnly)) return false;
   if (a.kind !== 'folder') return a.name === b.name;
-  // One that only reads a whole tree, as a backup does, disturbs nobody in it.
+  // A read-only mount of a whole tree, as for a backup, does not conflict with mounts inside it.
   const covers = (outer: Claim, inner: Claim): boolean => !outer.isReadOnly && isWithin(inner.name, outer.name);
   return covers(a, b) || covers(b, a);
 }

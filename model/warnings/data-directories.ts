@@ -1,4 +1,7 @@
-/** Warns of second servers and of older data. Only the managers know enough for that. */
+/**
+ * Warns if a change would put a second server on a data directory, or switch a service to older data. Only the managers
+ * have enough information for that, so this relays their forecast.
+ */
 import { sameMessage } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { listDirectoryMounts } from '../directories/directory.js';
@@ -6,7 +9,10 @@ import { forecastOrNone } from '../service/forecast.js';
 import { firstTaskOf } from '../volume/policy.js';
 import type { Proposal, RuleAccess } from './proposal.js';
 
-/** Older data that needs consent is left to the caller, which gets the managers' refusal, or asks before. */
+/**
+ * Skips older data that needs the user's consent. The caller handles that: it asks the user first, or gets the
+ * managers' refusal.
+ */
 export async function dataDirectoryWarnings({ services, forecast }: Proposal, access: RuleAccess): Promise<string[]> {
   const changed = services.filter(
     ({ spec, before }) =>

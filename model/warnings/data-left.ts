@@ -1,4 +1,7 @@
-/** Warns people about local volumes and folders before a task must leave its node, because their data stays behind. */
+/**
+ * Warns about local volumes and host folders that stay behind when tasks must leave a node, because it is drained,
+ * removed or relabelled.
+ */
 import { capital } from '../../lib/human.js';
 import { collect } from '../../lib/listing.js';
 import { shellQuote } from '../../lib/shell-quote.js';
@@ -25,13 +28,13 @@ const COPY = '"swarm volume cp" copies volumes';
 const MOVE = '"swarm volume move VOLUME" moves a volume with its tasks';
 
 interface NamedNode {
-  /** The node's name for people. */
+  /** The node's display name. */
   name: string;
   node: Node;
 }
 
 interface Outlook extends VolumeRecords {
-  /** Names of volumes whose moves will be stored first. */
+  /** The names of volumes whose moves start before the node is changed. */
   moving: readonly string[];
 }
 
@@ -39,8 +42,8 @@ type LeftAccess = RecordAccess & ClusterAccess<'listTasks' | 'listServices' | 'l
 type DrainAccess = LeftAccess & ClusterAccess<'previewMove'>;
 
 /**
- * Returns warnings about tasks that would have to leave the node, and their local data, under this specification.
- * `moving`: names of volumes whose moves will be stored first.
+ * Returns warnings about the tasks that would have to leave the node if it got `spec`, and about their local data.
+ * `moving` are the names of volumes whose moves start first.
  */
 export async function dataLeftBehind(
   access: DrainAccess,
@@ -61,7 +64,7 @@ export async function dataLeftBehind(
     return [];
   const named = { name: nodeName(node), node };
   const known = await volumeRecords(access);
-  // A drain starts a switchover.
+  // A drain switches a database over to its standby, if that is in sync.
   const switching = isDrain ? boundTo(node, known.volumes).filter(isInSync) : [];
   const records = { ...known, moving: [...moving, ...switching.map(({ name }) => name)] };
   const leaving = isDrain ? withData : unfitTasks(node, { ...node, spec }, withData, await servicesOf(access));
@@ -83,8 +86,8 @@ export async function foldersOfRemoved(access: LeftAccess, node: Node, records: 
 }
 
 /**
- * Warns about tasks that wait for their folders, or start on another node without them. One that follows a volume gets
- * the warnings of that move. `isExcluded`: constraints send the tasks away, and no drain.
+ * Warns about tasks that wait for their folders, or start on another node without them. A task that follows a volume
+ * gets the warnings of that move instead. `isExcluded` means that constraints send the tasks away, and not a drain.
  */
 async function foldersLeft(
   access: LeftAccess,
@@ -147,7 +150,10 @@ async function drainWarnings(
   ].filter((warning) => warning !== '');
 }
 
-/** Returns sentences about the volumes for which tasks wait. `node`: as an argument, unless a deadline stops them. */
+/**
+ * Returns advice about the volumes that tasks wait for. `node` is the node's name for a command, or undefined if a
+ * drain deadline stops the tasks anyway.
+ */
 function describePartialMove(
   plan: DrainMoves<MovePreview | undefined> | undefined,
   records: Outlook,
@@ -189,16 +195,19 @@ function unfitWarnings({ name }: NamedNode, { waiting, empty }: Fates): string[]
 }
 
 interface Fates {
-  /** Texts such as "web.1 (data); db.1 (db)", or "": the tasks that wait for their data, and those that leave it. */
+  /**
+   * The tasks that will wait for their data, and those that will start with empty volumes. Each is a text such as
+   * "web.1 (data); db.1 (db)", or "".
+   */
   waiting: string;
   empty: string;
-  /** Whether a move could have taken some of the latter along. */
+  /** Whether a volume move could have saved the data of some task in `empty`. */
   isMovable: boolean;
 }
 
 function fatesOf(node: Node, tasks: readonly Task[], records: Outlook): Fates {
   const found = { waiting: [] as string[], empty: [] as string[], isMovable: false };
-  // The next receiver gets the WAL that it needs from its database.
+  // Skip WAL receivers: the next receiver gets the WAL that it needs from its database.
   for (const task of tasks.filter((each) => hasSuccessor(each) && !isReceiver(each.service_labels))) {
     const own = recordsOf(node, task, records);
     const isSafe = (name: string): boolean =>
@@ -216,7 +225,10 @@ function fatesOf(node: Node, tasks: readonly Task[], records: Outlook): Fates {
   return { ...found, waiting: found.waiting.sort().join('; '), empty: found.empty.sort().join('; ') };
 }
 
-/** Each node makes such a volume anew from the project's files. It gets a record when a task first writes to it. */
+/**
+ * Any node can recreate such a volume from the project's files. The store tracks it only after a task has written to
+ * it.
+ */
 const hasOnlyProjectFiles = (name: string, { spec }: Task, node: Node, { volumes }: VolumeRecords): boolean =>
   spec.container_spec.project_mounts.some((mount) => mount.volume === name && mayBeReproducible(mount)) &&
   !volumes.some((volume) => volume.name === name && volume.node_id === node.id);
@@ -224,7 +236,7 @@ const hasOnlyProjectFiles = (name: string, { spec }: Task, node: Node, { volumes
 const hasSuccessor = ({ slot, desired_state, status }: Task): boolean =>
   slot !== 0 && !isTerminal(desired_state) && !isTerminal(status.state);
 
-/** Returns the records on the node to which the task is bound. While its service has several tasks, there are none. */
+/** Returns the node's volumes to which the task is bound. There are none while its service has several tasks. */
 function recordsOf(node: Node, task: Task, { volumes }: VolumeRecords): Volume[] {
   const names = volumesOn(node, task);
   return volumes.filter(

@@ -1,4 +1,4 @@
-/** The images of databases read their password only when they create the data. */
+/** Warns when a database's password variable changes. Database images read it only when they initialize the data. */
 import type { ContainerSpec, ServiceSpec } from '../../proto/types.js';
 import { placeholdersIn } from '../variables/placeholders.js';
 
@@ -17,7 +17,7 @@ export function databasePasswordWarnings(spec: ServiceSpec, before: ServiceSpec)
   ];
 }
 
-/** Returns a text for each key that changes whenever the password may. */
+/** Returns, for each password variable, a text that changes whenever the password may have changed. */
 function passwordsOf({ env, secrets, variables }: ContainerSpec): Map<string, string> {
   return new Map(
     env.flatMap((entry) => {

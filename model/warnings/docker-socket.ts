@@ -1,4 +1,7 @@
-/** Under Compose, a proxy or a log collector sees all containers through Docker's socket. Here it sees those of one node. */
+/**
+ * Warns about mounts of Docker's socket. Under Compose, a proxy or a log collector sees all containers through that
+ * socket. In a swarm, it sees only the containers of one node.
+ */
 import { collect } from '../../lib/listing.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';

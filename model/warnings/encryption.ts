@@ -5,7 +5,7 @@ import { canEncrypt, isEncrypted } from '../network/encryption.js';
 import { nodeName } from '../node/name.js';
 import type { Proposal } from './proposal.js';
 
-/** Returns warnings for new networks: nodes that cannot encrypt run no tasks in an encrypted one. */
+/** Warns about new encrypted networks if some nodes cannot encrypt, and so cannot run tasks in them. */
 export async function encryptionWarnings(
   { networks = [] }: Pick<Proposal, 'networks'>,
   { cluster, call }: ClusterAccess<'listNodes'>,

@@ -1,4 +1,4 @@
-/** Sums up what the engines said when they created the containers of tasks. */
+/** Summarizes the warnings that engines returned when they created the containers of tasks. */
 import { someOf } from '../../lib/some-of.js';
 import { isWanted } from '../task/state.js';
 import type { Task } from '../../proto/types.js';

@@ -1,4 +1,7 @@
-/** Warns about tasks that must leave a node on whose host they keep data. Nothing takes a folder along. Pure. */
+/**
+ * Warns about tasks that must leave a node on which they have written to bind-mounted host folders. Unlike volumes,
+ * such folders are never moved. Pure.
+ */
 import { shellQuote } from '../../lib/shell-quote.js';
 import { someOf } from '../../lib/some-of.js';
 import type { Cluster, Node, ServiceSpec, Task } from '../../proto/types.js';
@@ -15,7 +18,7 @@ export interface Departure {
   from: Node;
   /** The name of the new node, if it is known. */
   to?: string | undefined;
-  /** That of the service after the change. Default: that of the tasks. */
+  /** The service's spec after the change. Defaults to the spec of the tasks. */
   spec?: ServiceSpec;
 }
 
@@ -32,7 +35,7 @@ export function pathsLeftBy(task: Task, { from, spec }: Pick<Departure, 'from' |
     .filter(isLeft);
 }
 
-/** Returns the warning for tasks that start on another node, if they write to folders of this one. */
+/** Returns the warning for tasks that start on another node, if they write to folders of their current node. */
 export function leftFolderWarnings(departure: Departure): string[] {
   const { tasks, from, to = 'NODE' } = departure;
   const writers = tasks.filter((task) => pathsLeftBy(task, departure).length > 0);
@@ -51,13 +54,13 @@ export function leftFolderWarnings(departure: Departure): string[] {
 interface Setting {
   cluster: Cluster;
   from: Node;
-  /** The nodes that could take the task otherwise. */
+  /** The other nodes that could run the task. */
   others: readonly Node[];
-  /** Whether the service's constraints exclude `from`. Then a copy of the data will do. */
+  /** Whether the service's constraints exclude `from`. In that case, any node with a copy of the data is acceptable. */
   isExcluded: boolean;
 }
 
-/** Returns the paths for which the task waits if it must leave its node. `spec`: that of its service. */
+/** Returns the paths for which the task waits if it must leave its node. `spec` is its service's spec. */
 export function awaitedPaths(task: Task, spec: ServiceSpec, { cluster, from, others, isExcluded }: Setting): string[] {
   if (!tracksHostPaths(cluster)) return [];
   const isReached = (path: string): boolean =>
@@ -74,7 +77,7 @@ export function awaitedFolderWarning(task: Task, paths: readonly string[], { fro
   return `${taskName(task)} ${isExcluded ? 'stops and waits' : 'cannot move'}, since its data in ${someOf(paths)} stays on ${nodeName(from)}. To move it, ${steps}`;
 }
 
-/** Returns the warning for a node that is removed, if it has the data of present services. */
+/** Returns the warning for a node that is removed, if it has the data of existing services. */
 export function forgottenFolderWarnings(node: Node, specs: readonly ServiceSpec[]): string[] {
   const bound = specs.filter(({ mode }) => !mode.global && !mode.global_job);
   const lost = node.host_paths.flatMap(({ path, shared, services }) => {

@@ -1,6 +1,6 @@
 import type { ServiceSpec } from '../../proto/types.js';
 
-/** Two tasks cannot share a port of their host, so start-first needs another node. */
+/** Warns that the update order start-first needs a second node, since two tasks cannot share a host port. */
 export function hostPortWarning({ name, update_config, endpoint_spec }: ServiceSpec): string[] {
   const ports = (endpoint_spec?.ports ?? []).filter((port) => port.publish_mode === 'host' && port.published_port > 0);
   if (update_config?.order !== 'start_first' || ports.length === 0) return [];

@@ -1,19 +1,19 @@
-/** Names the data that stays on a host that leaves its swarm. Pure. */
+/** Warns about the data that stays on a host when it leaves its swarm. Pure. */
 import { shellQuote } from '../../lib/shell-quote.js';
 import { BUILT_LABEL } from '../image/built.js';
 
-/** What a host can tell without the managers' records. */
+/** What a host knows about its data without asking the managers. */
 export interface HostData {
   /** Names of local volumes with data of services. */
   volumes: readonly string[];
-  /** Paths to which tasks write that can run on other nodes. */
+  /** Host paths that are written by tasks which can also run on other nodes. */
   folders: readonly string[];
   /** Names of the other volumes that stacks have created, such as those with only the files of a project. */
   otherVolumes: readonly string[];
   hasBuiltImages: boolean;
 }
 
-/** `isLast`: it is the only manager, so the swarm ends. */
+/** `isLast` means that the host is the only manager, so the swarm ceases to exist. */
 export function leaveWarnings(
   { volumes, folders, otherVolumes, hasBuiltImages }: HostData,
   { isLast }: { isLast: boolean },

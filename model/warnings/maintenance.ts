@@ -1,4 +1,7 @@
-/** A maintenance page outlasts the routes of its host, so the next stack there would show another's HTML. */
+/**
+ * Warns if a new route's host still has a maintenance page. Such a page outlasts the host's routes, so the new stack
+ * would show another stack's HTML.
+ */
 import type { ClusterAccess } from '../cluster-access.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { STACK_LABEL } from '../labels.js';

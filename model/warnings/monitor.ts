@@ -1,11 +1,12 @@
-/** Warns about checks that fail only after an update has stopped watching. */
+/** Warns about checks that take so long to fail that an update has stopped monitoring the task by then. */
 import type { ServiceSpec } from '../../proto/types.js';
 import { formatDuration } from '../../lib/units.js';
 import { healthRounds, monitorOf, timeToFail } from '../service/monitor.js';
 import { completeCheck } from '../service/ready-check.js';
 
 /**
- * Only services that ask for rollbacks get this warning. The default covers their checks, unless these are very slow.
+ * Only services that ask for rollbacks get this warning. The default monitor period covers their checks, unless the
+ * checks are very slow.
  */
 export function monitorWarning({ name, update_config, task_template: task }: ServiceSpec): string[] {
   if (update_config?.failure_action !== 'rollback') return [];

@@ -1,4 +1,7 @@
-/** Warns about changes that send a task away from its local volumes. It leaves the data behind, or waits for it. */
+/**
+ * Warns about changes that send a task away from its local volumes. The task then leaves the data behind, or waits for
+ * it.
+ */
 import type { ServiceSpec } from '../../proto/types.js';
 import { nodeName } from '../node/name.js';
 import { forecastOrNone, type Forecast, type ForecastAccess } from '../service/forecast.js';

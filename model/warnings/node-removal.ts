@@ -1,4 +1,7 @@
-/** Names the data that the swarm forgets with a node. The words fit before and after its removal. Pure. */
+/**
+ * Warns about the data that the swarm forgets when a node is removed. The texts are valid both before and after the
+ * removal. Pure.
+ */
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Node, Service, Volume, VolumeCopy } from '../../proto/types.js';
 import { nodeName } from '../node/name.js';
@@ -43,7 +46,7 @@ const splitText = ({ cause }: VolumeCopy): string =>
     : 'a split copy, which may have data that the true one lacks';
 const fateOf = ({ in_use }: Volume): string => (in_use ? 'tasks go on without this data' : 'no service uses it now');
 
-/** Returns how to save the data of a node whose removal was refused, if that is still possible. */
+/** Returns advice on how to save the data of a node whose removal was refused, if that is still possible. */
 export function rescueAdvice(node: Node, { volumes }: VolumeFacts): string[] {
   if (node.status.state !== 'ready' || boundTo(node, volumes).length === 0) return [];
   const name = shellQuote(nodeName(node));

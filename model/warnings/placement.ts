@@ -31,8 +31,8 @@ function rebalanceWarning({ name, rebalance, mode }: ServiceSpec): string[] {
 }
 
 /**
- * Returns warnings for an update that limits or spreads the tasks in another way. Users expect that running tasks move
- * then, but they stay if nothing else about them changes.
+ * Warns about an update that limits or spreads the tasks differently. Users expect running tasks to move, but tasks
+ * stay on their nodes unless something else about them changes.
  */
 export function stayingWarnings(spec: ServiceSpec, before: ServiceSpec): string[] {
   const { name, mode, task_template: task } = spec;
@@ -57,7 +57,7 @@ function constraintWarning(name: string, text: string): string[] {
   try {
     constraint = parseConstraint(text);
   } catch {
-    return []; // the managers refuse it with the reason
+    return []; // the managers reject it with the reason
   }
   const why = whyNever(constraint);
   if (why === undefined) return [];
@@ -74,5 +74,5 @@ function whyNever({ key, value }: Constraint): string | undefined {
   return kernels && `nodes call that ${kernels}`;
 }
 
-/** Architectures by their names in images. Nodes report the names of their kernels. */
+/** Maps the architecture names of images to the kernel's names, which nodes report. */
 const KERNELS: Readonly<Record<string, string>> = { amd64: 'x86_64', arm64: 'aarch64' };

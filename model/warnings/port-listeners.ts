@@ -1,4 +1,7 @@
-/** Warnings about programs that lose a port to a service. */
+/**
+ * Warns if a service publishes a port on which a program already listens on some node. That program then gets no new
+ * connections.
+ */
 import { SwarmError } from '../../lib/errors.js';
 import type { NodeListener } from '../../proto/gen/swarm/v1/NodeListener.js';
 import type { ServiceSpec } from '../../proto/types.js';
@@ -44,14 +47,14 @@ const meshPorts = ({ endpoint_spec }: ServiceSpec): string[] =>
     .filter((port) => port.publish_mode === 'ingress' && port.published_port > 0)
     .map(({ protocol, published_port }) => `${protocol}/${published_port}`);
 
-/** Returns one line for each program. `listeners` are those on the ports of this service. */
+/** Returns one line for each program. `listeners` are the programs that listen on the ports of this service. */
 function listenerWarnings(service: string, listeners: readonly NodeListener[]): string[] {
   return [...listenersByUse(listeners)].map(
     ([use, names]) => `${use} on ${names.join(', ')}: new connections will go to service ${service} instead`,
   );
 }
 
-/** Returns the sorted names of nodes, by texts such as "port 80/tcp is in use by nginx". */
+/** Returns the sorted host names, grouped by descriptions such as "port 80/tcp is in use by nginx". */
 export function listenersByUse(listeners: readonly NodeListener[]): Map<string, string[]> {
   const hosts = new Map<string, string[]>();
   for (const { port, program, hostname } of listeners) {

@@ -1,4 +1,4 @@
-/** Warns of an image of PostgreSQL that cannot read the files of the old one, or sorts their text differently. */
+/** Warns if a new PostgreSQL image cannot read the data files of the old image, or uses a different text collation. */
 import type { ContainerSpec, ServiceSpec } from '../../proto/types.js';
 import { libcWarning } from '../image/libc.js';
 import { POSTGRES_HOME, postgresLibcOf, postgresMajorOf, postgresVolumeOf } from '../image/postgres.js';
@@ -33,7 +33,10 @@ export function postgresVersionWarnings(spec: ServiceSpec, before: ServiceSpec):
 
 const isSameImage = (a: string, b: string): boolean => a === b || (digestOf(a) !== '' && digestOf(a) === digestOf(b));
 
-/** A service that only uses the image's clients has none. */
+/**
+ * Returns the sources of the mounts with the data directory. A service that only uses the image's client programs has
+ * none.
+ */
 function dataSourcesOf({ env, mounts }: ContainerSpec): string[] {
   const folder = env.findLast((variable) => variable.startsWith('PGDATA='))?.slice('PGDATA='.length);
   const isUnknown = placeholdersIn(folder ?? '').length > 0;

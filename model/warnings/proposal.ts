@@ -1,4 +1,4 @@
-/** What the rules for warnings judge, and what they may ask the cluster. */
+/** The input of the warning rules: the changes that they check, and the cluster API that they may call. */
 import { collect } from '../../lib/listing.js';
 import type { NetworkSpec, ServiceSpec } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
@@ -6,7 +6,7 @@ import type { Forecast } from '../service/forecast.js';
 
 /** Changes that a user is about to make: to one service, or to a whole stack. */
 export interface Proposal {
-  /** `before`: the stored specification, or null for a new service. The two may be equal. */
+  /** `before` is the stored specification, or null for a new service. The two may be equal. */
   services: readonly { spec: ServiceSpec; before: ServiceSpec | null }[];
   /** Names of the services that are removed. */
   removed?: readonly string[];
@@ -14,7 +14,10 @@ export interface Proposal {
   filled?: readonly string[];
   /** New networks. */
   networks?: readonly NetworkSpec[];
-  /** The forecast for these changes, if the caller has it already, as a plan does. Some rules are only for plans. */
+  /**
+   * The managers' dry run of these changes, if the caller already has it, as a deploy plan does. Some rules only run
+   * for plans.
+   */
   forecast?: Forecast;
 }
 

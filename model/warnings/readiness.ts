@@ -1,4 +1,7 @@
-/** Says which tasks of a list are not ready, or have a closed port. The list has too little room for the reason. */
+/**
+ * Explains below a task list why tasks are not ready, or have a closed port. The list itself has too little room for
+ * the reason.
+ */
 import { groupBy } from '../../lib/group-by.js';
 import type { Task } from '../../proto/types.js';
 import { taskReason } from '../reasons.js';
@@ -8,7 +11,10 @@ import { isWanted } from '../task/state.js';
 const hasClosedPort = ({ status }: Task): boolean =>
   status.err !== '' && (taskReason(status) === 'port_closed' || taskReason(status) === 'port_overdue');
 
-/** Returns one line for each service with such tasks, and another if none is ready. `isAll`: no task is left out. */
+/**
+ * Returns one line for each service with such tasks, and another line if none of its tasks is ready. `isComplete` means
+ * that `tasks` is not filtered.
+ */
 export function readinessWarnings(tasks: readonly Task[], isAll: boolean): string[] {
   const wanted = tasks.filter(isWanted).sort((a, b) => a.slot - b.slot);
   return [...groupBy(wanted, (task) => task.service_name)].flatMap(([name, own]) => {

@@ -1,4 +1,4 @@
-/** Says what a recovery of the managers means for tasks with local volumes. Pure. */
+/** Warns about what a recovery of the managers means for tasks with local volumes. Pure. */
 import { someOf } from '../../lib/some-of.js';
 import type { Volume } from '../../proto/types.js';
 import { onLossOf } from '../volume/binding.js';

@@ -1,4 +1,4 @@
-/** Warns when a service gets a new, empty volume although its data is in one with another name. Pure. */
+/** Warns when a service gets a new, empty volume although its data is in a volume with another name. Pure. */
 import { shellQuote } from '../../lib/shell-quote.js';
 import { someOf } from '../../lib/some-of.js';
 import type { Mount, ServiceSpec, Volume } from '../../proto/types.js';
@@ -14,7 +14,7 @@ import { hasLocalData, type VolumeFacts } from './volume-facts.js';
 
 /** The data that a new volume lacks. */
 interface Left {
-  /** The name of the old volume, and that of its node. */
+  /** The name of the old volume, and the name of its node. */
   name: string;
   node: string;
   /** The name of the new volume. */
@@ -22,7 +22,10 @@ interface Left {
 }
 
 export interface Renaming {
-  /** The new volume. The warning is wrong if an engine has it already, which the records do not tell. */
+  /**
+   * The new volume. The warning does not apply if an engine already has this volume, which the store's records do not
+   * show.
+   */
   source: string;
   text: string;
 }
@@ -31,7 +34,7 @@ export function renamedVolumeWarnings(spec: ServiceSpec, before: ServiceSpec | n
   return before ? localMounts(spec).flatMap((mount) => replacedWarnings(spec, before, mount, facts)) : [];
 }
 
-/** For a new service. `proposed`: all services of the change. */
+/** Finds likely renames for a new service. `proposed` are all services of the change. */
 export const newServiceRenamings = (
   spec: ServiceSpec,
   proposed: readonly ServiceSpec[],
@@ -44,7 +47,7 @@ export const newServiceRenamings = (
 
 function replacedWarnings(spec: ServiceSpec, before: ServiceSpec, mount: Mount, facts: VolumeFacts): string[] {
   const { source, target } = mount;
-  // A service that still mounts the old volume has its data, as when it converts them.
+  // A service that still mounts the old volume still has the data, for example in order to convert it.
   const dropped = localMounts(before).filter((each) => !localVolumes(spec.task_template).includes(each.source));
   const old =
     dropped.find((each) => each.target === target) ??
@@ -54,7 +57,7 @@ function replacedWarnings(spec: ServiceSpec, before: ServiceSpec, mount: Mount, 
     const name = nameIn(before, old.source, slot);
     const named = facts.volumes.filter((volume) => volume.name === name);
     const own = named.filter((volume) => isUsedBy(volume, spec.name));
-    // The tasks of a service that never had just one use the copies of their nodes.
+    // If a service has always had several tasks, each task uses the per-node volume of its node.
     const used = own.length > 0 ? own : named.filter((volume) => volume.in_use && !isFollowed(volume));
     return leftIn(used, nameIn(spec, source, slot), facts);
   });
@@ -69,14 +72,18 @@ function replacedWarnings(spec: ServiceSpec, before: ServiceSpec, mount: Mount, 
   ];
 }
 
-/** The names of a stack's volumes begin with its own, so a stack that is deployed under another name finds none. */
+/**
+ * The names of a stack's volumes begin with the stack's name, so a stack that is deployed under another name finds none
+ * of them.
+ */
 function otherStackWarnings(spec: ServiceSpec, mount: Mount, facts: VolumeFacts): string[] {
   const { source } = mount;
   const stack = spec.labels[STACK_LABEL];
   if (stack === undefined || !source.startsWith(`${stack}_`) || source.includes('{{')) return [];
   const ending = `_${shortName(stack, source)}`;
   const stackOf = ({ name }: { name: string }): string => name.slice(0, -ending.length);
-  // Half of all stacks have a "db" with a volume "db". Of an older record, only a similar name tells more.
+  // Many stacks have a service "db" with a volume "db". For an older record without `purposes`, a similar stack name is
+  // the only further hint.
   const isSimilar = (volume: Volume): boolean => stack.includes(stackOf(volume)) || stackOf(volume).includes(stack);
   const isAkin = (volume: Volume): boolean =>
     volume.purposes.length > 0 ? volume.purposes.includes(purposeOf(spec, mount)) : isSimilar(volume);
@@ -92,7 +99,9 @@ function otherStackWarnings(spec: ServiceSpec, mount: Mount, facts: VolumeFacts)
   ];
 }
 
-/** If a service and its volume are both renamed, only the image and the mount's target tell that they belong together. */
+/**
+ * If a service and its volume are both renamed, only the image and the mount's target show that they belong together.
+ */
 function otherServiceWarnings(
   spec: ServiceSpec,
   mount: Mount,
@@ -106,7 +115,7 @@ function otherServiceWarnings(
     service.startsWith(`${stack}_`) && !proposed.some(({ name }) => name === service);
   const former = facts.volumes
     .filter(({ purposes }) => purposes.includes(purposeOf(spec, mount)))
-    // The copy of a replica names no service.
+    // The record of a per-node volume lists no service.
     .filter(({ name, services }) => (services.length > 0 ? services.some(hasLeft) : name.startsWith(`${stack}_`)))
     .filter(({ name }) => !proposed.some(({ task_template }) => localVolumes(task_template).includes(name)))
     .sort((a, b) => b.updated_at.localeCompare(a.updated_at));
@@ -118,7 +127,7 @@ function otherServiceWarnings(
   ];
 }
 
-/** Returns the data of `old`, unless the managers know some under the name `next`. */
+/** Returns the data in the `old` volumes, unless the managers already know of data under the name `next`. */
 function leftIn(old: readonly Volume[], next: string | undefined, { volumes, nodes }: VolumeFacts): Left[] {
   const isFilled = ({ name, has_data, has_driver, copies }: Volume): boolean =>
     name === next && (has_data || has_driver || copies.length > 0);
@@ -135,7 +144,7 @@ function localMounts({ task_template: task }: ServiceSpec): Mount[] {
   );
 }
 
-/** One is enough unless a name is a template. */
+/** One slot is enough unless a volume's name is a template. */
 function slotsOf({ mode, task_template: task }: ServiceSpec): number[] {
   const count = localVolumes(task).some((source) => source.includes('{{')) ? mode.replicated?.replicas : 1;
   return Array.from({ length: count || 1 }, (_, at) => at + 1);
@@ -146,7 +155,7 @@ const nameIn = (spec: ServiceSpec, source: string, slot: number): string | undef
 const placesOf = (left: readonly Left[]): string =>
   someOf([...new Set(left.map(({ name, node }) => `${name} on ${node}`))]);
 
-/** A folder of the project has no entry under `volumes` that could take the name. */
+/** A mounted folder of the project directory has no entry under `volumes` that could take the name. */
 function naming({ task_template: task }: ServiceSpec, { source }: Mount, name: string): string {
   const folder = task.container_spec.project_mounts.find(({ volume }) => volume === source);
   return folder

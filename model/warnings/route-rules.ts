@@ -1,4 +1,7 @@
-/** Warnings about the rules of routes: the ways around them, and the changes that end them. */
+/**
+ * Warnings about the access rules of routes (`allow`, `users`, `rate`): ways to bypass them, and changes that drop
+ * them.
+ */
 import { groupBy } from '../../lib/group-by.js';
 import { naturalOrder } from '../../lib/human.js';
 import { collect } from '../../lib/listing.js';
@@ -36,7 +39,10 @@ export function bypassWarnings({ name, routes, endpoint_spec }: ServiceSpec): st
   return texts.map((text) => `${name}: ${text}`);
 }
 
-/** A route without rules below a private one is a gap on purpose. One with rules of its own looks like an addition. */
+/**
+ * Routes do not inherit rules. A route without any rules below a private route is a deliberate exception. But a route
+ * with its own rules looks as if it added to those of its parent.
+ */
 function uninheritedRules(route: Route, routes: readonly Route[]): string[] {
   const others = routes.filter((other) => other !== route);
   const above = routeFor(route.host, route.path, (host) => others.filter((other) => other.host === host));
@@ -49,7 +55,10 @@ function uninheritedRules(route: Route, routes: readonly Route[]): string[] {
 
 const isOpenToVisitors = ({ protocol, host_ip }: PortConfig): boolean => protocol === 'tcp' && !isLoopback(host_ip);
 
-/** Within a host, the proxy keeps paths apart. Another host for a whole private one is taken to be another site. */
+/**
+ * Whether the open route gives access to the pages of the guarded route. Within one host, the proxy keeps paths apart.
+ * If a whole host is private, another host is assumed to be another site.
+ */
 function reachesSame(open: Route, guarded: Route): boolean {
   const [outer, inner] = [pathAtTasks(open), pathAtTasks(guarded)];
   if (open.port !== guarded.port) return false;
@@ -65,7 +74,10 @@ const GUARDS: Readonly<Record<string, (route: Route) => boolean>> = {
 const lostRules = (had: Route, next: Route): string[] =>
   Object.entries(GUARDS).flatMap(([key, has]) => (has(had) && !has(next) ? `"${key}"` : []));
 
-/** A route may lose a rule in passing: it is written again without it, or a shorter one gets its requests. */
+/**
+ * A route may lose a rule unnoticed: it is redefined without the rule, or a route with a shorter path gets its
+ * requests.
+ */
 export function droppedRuleWarnings({ services }: Proposal): string[] {
   const guarded = services.flatMap(({ spec, before }) =>
     (before?.routes.filter(isGuarded) ?? []).map((route) => ({ name: spec.name, route })),

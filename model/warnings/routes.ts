@@ -1,4 +1,4 @@
-/** Warnings about routes: what keeps them from serving, and what they change beside the websites. */
+/** Warnings about HTTP routes: what would keep them from working, and their side effects. */
 import { SwarmError } from '../../lib/errors.js';
 import { plural } from '../../lib/format.js';
 import { groupBy } from '../../lib/group-by.js';
@@ -31,13 +31,13 @@ function listGainedRoutes({ spec, before }: Change): string[] {
 }
 const gainsRoute = (change: Change): boolean => listGainedRoutes(change).length > 0;
 
-/** Names labels that look like the route's, but are spelt otherwise. */
+/** Warns about labels that look like a misspelling of the route label. */
 export const routeLabelWarnings = ({ name, labels }: ServiceSpec): string[] =>
   Object.keys(labels)
     .filter((label) => label !== ROUTE_LABEL && /^swarm(-ts)?[.-]routes?\b/i.test(label))
     .map((label) => `${name}: the label ${label} has no effect. Routes are read from ${ROUTE_LABEL}`);
 
-/** Proxies reach tasks by the ingress network, which may be less closed than the service's own networks. */
+/** Proxies reach tasks through the ingress network, which may be less isolated than the service's own networks. */
 export async function routedNetworkWarnings(
   { services, networks: created = [] }: Proposal,
   { cluster, call }: ClusterAccess<'listNetworks' | 'getCluster'>,
@@ -73,7 +73,10 @@ export async function ingressRoomWarnings({ services, forecast }: Proposal, acce
   return [`the ingress network lacks ${lack} for this change, so tasks will wait. ${advice}`];
 }
 
-/** Services that share a host get another certificate one after the other. */
+/**
+ * Services that share a host change its certificate one at a time, so this warns about those that still have the old
+ * setting.
+ */
 export async function sharedHostWarnings(
   { services, removed = [] }: Proposal,
   { cluster, call }: ClusterAccess<'listRoutes'>,
@@ -93,7 +96,10 @@ export async function sharedHostWarnings(
   return [...new Set(texts)];
 }
 
-/** The role `deploy` may route a host that nobody serves yet, and keeps those requests when another stack gets it. */
+/**
+ * Warns if another stack's route takes a part of the requests. A user with the role `deploy` may route a host that
+ * nobody serves yet, and keeps those requests when another stack gets the host.
+ */
 export async function takenRouteWarnings(
   { services, removed = [] }: Proposal,
   { cluster, call }: ClusterAccess<'listRoutes'>,
@@ -112,7 +118,10 @@ export async function takenRouteWarnings(
   });
 }
 
-/** Only an administrator, or a holder of both stacks, gets this far with a reserved route. */
+/**
+ * Warns about taking a route that is reserved for a removed stack. The managers only allow that for an administrator,
+ * or for a user with access to both stacks.
+ */
 export async function warnOfReservedRoutes(
   { services }: Proposal,
   { cluster, call }: ClusterAccess<'listRoutes'>,
@@ -131,13 +140,18 @@ export async function warnOfReservedRoutes(
   });
 }
 
-/** Whether the route wins against one of the service: by a longer path, or by a name below a wildcard. */
+/**
+ * Whether the route wins against one of the service's routes: by a longer path, or by an exact host below a wildcard.
+ */
 const takesFrom = ({ host, path }: Route, spec: ServiceSpec | null): boolean =>
   (spec?.routes ?? []).some((own) =>
     own.host === host ? path.startsWith(`${own.path}/`) : own.host === wildcardOf(host),
   );
 
-/** Names the programs that would keep the first proxies from starting. Nothing is said if they cannot be found. */
+/**
+ * Warns about programs that listen on the proxies' ports, and would keep the first proxies from starting. There is no
+ * warning if the listeners cannot be queried.
+ */
 export async function proxyPortWarnings(
   { services }: Proposal,
   { cluster, call }: ClusterAccess<'listRoutes' | 'listNodes' | 'findListeners'>,
@@ -145,7 +159,7 @@ export async function proxyPortWarnings(
   if (!services.some(({ spec, before }) => spec.routes.length > 0 && !before?.routes.length)) return [];
   try {
     const { proxies } = await cluster.listRoutes({}, call);
-    // From then on, the listeners are the proxies themselves, and `swarm route ls` shows those that cannot start.
+    // Once a proxy runs, the listeners are the proxies themselves, and `swarm route ls` shows those that cannot start.
     if (proxies.some(({ status }) => status?.state === 'serving')) return [];
     const { listeners } = await cluster.findListeners({ ports: [...PROXY_PORTS] }, call);
     if (listeners.length === 0) return [];

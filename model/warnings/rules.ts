@@ -1,6 +1,7 @@
 /**
- * Every warning about a change of services. `swarm service create` and `update`, a deploy and the Docker API all call
- * `warningsAbout`, so they give one verdict. A new warning is one function, and one line in `RULES`.
+ * The table of all warnings about a change of services. `swarm service create` and `update`, a deploy and the Docker
+ * API all call `collectWarnings`, so they give the same warnings. To add a warning, write a function, and add a line to
+ * `RULES`.
  */
 import type { ServiceSpec } from '../../proto/types.js';
 import { alertLabelWarnings } from '../health/labels.js';
@@ -39,7 +40,7 @@ import { volumeWarnings } from './volumes.js';
 import { warnOfEndedArchives } from './wal-archives.js';
 
 type Texts = string[] | Promise<string[]>;
-/** Most changes deserve no warning, so a rule asks the cluster only if the proposal gives it a reason. */
+/** Most changes deserve no warning, so a rule should query the cluster only if the changes give it a reason. */
 type Rule = (proposal: Proposal, access: RuleAccess) => Texts;
 type ServiceRule = (spec: ServiceSpec, proposal: Proposal, access: RuleAccess) => Texts;
 
@@ -83,7 +84,7 @@ export interface Warning {
   text: string;
 }
 
-/** Call it before an update is stored: some rules compare it with the tasks that run. */
+/** Call this before an update is stored: some rules compare the update with the running tasks. */
 export async function warningsAbout(proposal: Proposal, access: RuleAccess): Promise<Warning[]> {
   const warnings: Warning[] = [];
   for (const [topic, rule] of Object.entries(RULES) as [Warning['topic'], Rule][]) {

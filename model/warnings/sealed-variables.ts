@@ -2,6 +2,7 @@ import type { ServiceSpec } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 import { adviseOnSealed, describeSealed, findHidingVariables } from '../variables/deciding-values.js';
 
+/** Warns if a sealed (secret) variable, which managers do not expand, hides where a database has its data. */
 export function warnOfHiddenData({
   name,
   labels,

@@ -1,4 +1,7 @@
-/** Says what becomes of the tasks and the copies of a volume when services get `x-shared`. */
+/**
+ * Warns about what happens to the tasks and the copies of a volume when services get `x-shared`, which makes all their
+ * tasks use one copy on one node.
+ */
 import { groupBy } from '../../lib/group-by.js';
 import { naturalOrder } from '../../lib/human.js';
 import { collect } from '../../lib/listing.js';
@@ -19,7 +22,7 @@ import { specsAfter, type Proposal, type RuleAccess } from './proposal.js';
 import { hasLocalData, nodesFor, volumeFacts, type VolumeFacts } from './volume-facts.js';
 
 interface User extends Mounting {
-  /** Those that meet its constraints. */
+  /** The nodes that meet the service's constraints. */
   nodes: readonly Node[];
 }
 
@@ -33,7 +36,7 @@ export async function sharedVolumeWarnings(proposal: Proposal, access: RuleAcces
   return warnings;
 }
 
-/** A job only follows the services. */
+/** A job does not choose a copy: it goes to the copy that the services use. */
 function newlyShared(spec: ServiceSpec, before: ServiceSpec | null): string[] {
   if (isJob(spec)) return [];
   return localVolumes(spec.task_template)
@@ -88,7 +91,7 @@ function warningsOf(name: string, users: readonly User[], facts: VolumeFacts): s
     left.length > 0 &&
       `The files on ${someOf(left.map(nodeName).sort(naturalOrder))} are kept, but no longer served. To go on with one of those copies, use "swarm volume use ${shellQuote(name)} NODE", now or later`,
   ].filter((sentence) => sentence !== false);
-  // Those that have used this copy get the warning about any task whose constraints exclude its data.
+  // Services that already use this copy get the general warning about constraints that exclude a task's data.
   const excluded = sharers.filter((user) => !user.nodes.includes(home) && !isUsedBy(chosen, user.name));
   return [
     ...(told.length > 0

@@ -1,12 +1,12 @@
-/** Names the programs that had to be killed. Pure. */
+/** Warns about programs that did not exit on their stop signal, and had to be killed. Pure. */
 import { formatDuration } from '../../lib/units.js';
 import type { ContainerSpec, Task } from '../../proto/types.js';
 import { DEFAULT_STOP_GRACE_NANOS } from '../service/defaults.js';
 
-/** 128 and the number of SIGKILL. */
+/** 128 plus the number of SIGKILL. */
 const KILLED = 137;
 
-/** `tasks`: those that a change has stopped. */
+/** `tasks` are the tasks that a change has stopped. */
 export function stopSignalWarnings(tasks: readonly Task[]): string[] {
   const killed = tasks.filter(
     ({ status }) =>
@@ -30,10 +30,10 @@ function adviseOnKill(container: ContainerSpec): string {
   return `If it needs more time, raise stop_grace_period. If it ignores the signal, ${remedy}`;
 }
 
-/** The last command is `sleep`, `tail` or a loop of the shell. */
+/** Matches a command line that ends in `sleep`, `tail` or a shell loop. */
 const WITHOUT_HANDLER = /(^|[;&|\n]|sh -\w*c )\s*((exec )?(\S*\/)?(sleep|tail) [^;&|\n]*|done)\s*$/;
 
-/** The kernel drops a signal to the first process of a container if that has no handler for it. */
+/** The kernel drops a signal to PID 1 of a container if the process has no handler for it. */
 function ignoresSignals({ command, args, init }: ContainerSpec): boolean {
   const line = [...command, ...args].join(' ');
   return !init && WITHOUT_HANDLER.test(line) && !/\btrap\b/.test(line);

@@ -1,4 +1,6 @@
-/** Warns where tasks look as if they shared a volume, as they do on one host, but each node gives them its own. */
+/**
+ * Warns if tasks seem to share a volume, as they would on a single host, although each node gives them a separate copy.
+ */
 import { someOf } from '../../lib/some-of.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { nodeName } from '../node/name.js';
@@ -31,13 +33,13 @@ export async function unsharedVolumeWarnings(proposal: Proposal, access: RuleAcc
   );
 }
 
-/** For a change of the number of replicas alone, which needs no look at the cluster. */
+/** For a change of only the number of replicas, which needs no query of the cluster. */
 export const scaledVolumeWarnings = (spec: ServiceSpec, before: ServiceSpec): string[] =>
   unsharedOf(spec, before).flatMap((one) => about(one, whatChanges(one)));
 
 const about = ({ spec }: Unshared, danger: string | undefined): string[] => (danger ? [`${spec.name}: ${danger}`] : []);
 
-/** A global service is there to have something on each node. */
+/** Ignores global services, whose purpose is to have something on each node. */
 function unsharedOf(spec: ServiceSpec, before: ServiceSpec | null): Unshared[] {
   if (spec.mode.global ?? spec.mode.global_job) return [];
   const first = firstTaskOf(spec);
@@ -49,11 +51,11 @@ function unsharedOf(spec: ServiceSpec, before: ServiceSpec | null): Unshared[] {
   });
 }
 
-/** A single file of the project is rarely mounted to be written to, and each node gets the same. */
+/** A single mounted project file is rarely written to, and each node gets the same content. */
 const isSettingsFile = ({ task_template: { container_spec } }: ServiceSpec, source: string): boolean =>
   container_spec.project_mounts.some(({ volume, file, is_data }) => volume === source && file !== '' && !is_data);
 
-/** Says what the service loses if it was bound to the true copy until now. */
+/** Describes what the service loses if its tasks were bound to one copy of the volume until now. */
 function whatChanges({ spec, before, source }: Unshared): string | undefined {
   if (!before || !localVolumes(before.task_template).includes(source)) return undefined;
   if (isSharedBy(before, source))
@@ -63,7 +65,9 @@ function whatChanges({ spec, before, source }: Unshared): string | undefined {
   return `replicas on other nodes get an empty volume ${source}, and with several replicas no task waits for its data. With one replica again, the task returns to the first copy, and the others are split. ${remedy(spec, source)}`;
 }
 
-/** Whether tasks run or not, constraints may exclude all nodes on which the replicas have written. */
+/**
+ * Describes the case that constraints exclude all nodes on which the replicas have written, whether or not tasks run.
+ */
 function whatIsLeft({ spec, source, name }: Unshared, facts: VolumeFacts): string | undefined {
   if (isJob(spec) || !writes(spec, name) || isDispensable(spec, source)) return undefined;
   const own = facts.volumes.filter(
@@ -75,12 +79,12 @@ function whatIsLeft({ spec, source, name }: Unshared, facts: VolumeFacts): strin
   return `the data of its volume ${name} is on ${someOf(homes.map(nodeName))}, which its constraints exclude. So all replicas start empty. With "x-shared: true" on the volume, they wait for it, and "swarm volume move" takes it along`;
 }
 
-/** `specs`: of all services. */
+/** `specs` are the specs of all services. */
 function whatDiverges(one: Unshared, specs: readonly ServiceSpec[], facts: VolumeFacts): string | undefined {
   const { spec, source, name } = one;
   if (isDispensable(spec, source)) return undefined;
   const others = specs.filter((other) => other.name !== spec.name && mounts(other, name));
-  // A job goes to the data of a service.
+  // A job runs where the service's data is.
   if (isJob(spec) && others.some((other) => !isJob(other))) return undefined;
   const writers = writes(spec, name) ? [spec] : others.filter((other) => writes(other, name));
   const nodes = new Set([spec, ...writers].flatMap((each) => nodesFor(each, facts)));

@@ -1,4 +1,8 @@
-/** What the warnings about volumes know of the cluster, and what it means for one service. */
+/**
+ * Fetches the cluster state that the warnings about volumes need, and derives which volumes a service depends on. The
+ * store's record of a volume names the node with its true (authoritative) copy. A service is "bound" to the volume if
+ * its tasks must run there.
+ */
 import { SwarmError } from '../../lib/errors.js';
 import { collect } from '../../lib/listing.js';
 import { makeVolumePolicy } from '../../proto/blank.js';
@@ -19,7 +23,7 @@ export interface VolumeFacts {
 }
 export type FactsAccess = ClusterAccess<'getCluster' | 'listVolumes' | 'listNodes'>;
 
-/** Returns undefined while some managers do not know the records of volumes. Then no task waits for its data. */
+/** Returns undefined while some managers are too old to track volumes. In that case, no task waits for its data. */
 export async function volumeFacts({ cluster: api, call }: FactsAccess): Promise<VolumeFacts | undefined> {
   const cluster = await api.getCluster({}, call);
   if (!tracksVolumes(cluster)) return undefined;
@@ -29,7 +33,7 @@ export async function volumeFacts({ cluster: api, call }: FactsAccess): Promise<
 
 export interface VolumeRecords {
   cluster: Cluster;
-  /** Empty while the managers keep none. */
+  /** Empty while the managers are too old to track volumes. */
   volumes: readonly Volume[];
 }
 
@@ -40,14 +44,17 @@ export async function volumeRecords({ cluster: api, call }: RecordAccess): Promi
   return { cluster, volumes: tracksVolumes(cluster) ? (await api.listVolumes({}, call)).volumes : [] };
 }
 
-/** Returns the volumes on the node that tasks of present services follow. Those of a service with several do not. */
+/**
+ * Returns the volumes with data on the node to which an existing service is bound. A service with several tasks is not
+ * bound.
+ */
 export const boundTo = (node: Node, volumes: readonly Volume[]): Volume[] =>
   volumes.filter(
     ({ node_id, services, in_use, has_data, has_driver }) =>
       node_id === node.id && services.length > 0 && in_use && has_data && !has_driver,
   );
 
-/** Whether the node of the true copy has data that no other node reaches. */
+/** Whether the node of the true copy has data that no other node can access. */
 export const hasLocalData = ({ has_data, has_driver, missing }: Volume): boolean =>
   has_data && !has_driver && missing !== 'gone';
 
@@ -55,14 +62,14 @@ export const hasLocalData = ({ has_data, has_driver, missing }: Volume): boolean
 export interface Need {
   source: string;
   name: string;
-  /** Undefined: the service has not used this name yet. */
+  /** Undefined if the service has not used this volume name yet. */
   record: Volume | undefined;
   onLoss: Exclude<OnLoss, 'inherit'>;
   /** Whether the volume has a policy. Otherwise the cluster's setting applies. */
   isChosen: boolean;
 }
 
-/** Returns one need for each source, or for each replica if the slot is in the name. */
+/** Returns one entry for each mount source, or for each replica if the volume's name contains the slot. */
 export function needsOf(spec: ServiceSpec, { cluster, volumes }: VolumeFacts): Need[] {
   const first = firstTaskOf(spec);
   const slots = Array.from({ length: spec.mode.replicated?.replicas || 1 }, (_, at) => at + 1);
@@ -73,7 +80,7 @@ export function needsOf(spec: ServiceSpec, { cluster, volumes }: VolumeFacts): N
     return [...names].flatMap((name): Need[] => {
       const record = records.get(name);
       if (record?.has_driver) return [];
-      // The policy of a record that only this service uses is about to be replaced.
+      // Use the record's policy only if other services share it. Otherwise this change is about to replace it.
       const joint = record?.services.some((other) => other !== spec.name) ? record.policy : undefined;
       const policy = effectivePolicy(spec, source) ?? joint ?? makeVolumePolicy({});
       return [{ source, name, record, onLoss: onLossOf({ policy }, cluster), isChosen: isChosen(policy) }];
@@ -87,7 +94,7 @@ export function nodesFor({ task_template: { placement } }: ServiceSpec, { nodes 
     const constraints = (placement?.constraints ?? []).map(parseConstraint);
     return nodes.filter((node) => matches(constraints, node));
   } catch (error) {
-    if (error instanceof SwarmError) return []; // the managers refuse the service with the reason
+    if (error instanceof SwarmError) return []; // the managers reject the service with the reason
     throw error;
   }
 }

@@ -14,9 +14,9 @@ import { hasLocalData } from './volume-facts.js';
 
 export interface Move {
   from: Node;
-  /** The name of the new node. Undefined: the managers choose one when the move is stored. */
+  /** The name of the new node. Undefined if the managers choose one when the move starts. */
   to: string | undefined;
-  /** The tasks that follow, and the records that move. */
+  /** `tasks` are the tasks that move along, and `moving` the volumes that move. */
   tasks: readonly Task[];
   moving: readonly Volume[];
   volumes: { byName(name: string): Iterable<Volume> };
@@ -38,7 +38,10 @@ export function moveWarnings(move: Move): string[] {
   ];
 }
 
-/** A move takes only volumes to which a task is bound: not one that all replicas mount, or one named after the node. */
+/**
+ * A move only includes volumes to which a task is bound. That excludes a volume that all replicas mount, and one that
+ * is named after the node.
+ */
 function stayingVolumes(task: Task, { from, moving, volumes }: Move): string[] {
   return localVolumes(task.spec).flatMap((source) => {
     const [name = source, ofNext] = ['a', 'b'].map((id) => volumeName(source, { ...task, id }, from));
@@ -48,7 +51,10 @@ function stayingVolumes(task: Task, { from, moving, volumes }: Move): string[] {
   });
 }
 
-/** Asks the managers for the warnings about these moves. Whether one is refused is decided when it is stored. */
+/**
+ * Asks the managers for the warnings about these moves. A rejection is ignored here, since it is reported when the move
+ * is requested.
+ */
 export async function warningsAboutMoves(
   { cluster, call }: ClusterAccess<'previewMove'>,
   requests: readonly MoveVolumeRequest[],

@@ -1,4 +1,4 @@
-/** Warnings about a service's volumes that its specification alone gives reason for. */
+/** Warnings about a service's volumes that can be derived from its specification alone. */
 import type { Mount, ServiceSpec, VolumePolicy } from '../../proto/types.js';
 import { localVolumes } from '../service/local-volumes.js';
 import { isJob } from '../service/mode.js';
@@ -18,7 +18,7 @@ function sharedWarnings(spec: ServiceSpec, { source, shared_by_tasks }: VolumePo
 }
 
 function onLossWarnings(spec: ServiceSpec, { source, on_loss }: VolumePolicy): string[] {
-  // A job follows the service that has the data.
+  // A job runs where the service with the data does, so its own setting does not matter.
   if (on_loss === 'inherit' || on_loss === 'empty' || isJob(spec)) return [];
   const why = whyUntracked(spec, source) ?? whyUnbound(spec, source);
   return why === undefined
@@ -40,7 +40,10 @@ function methodWarnings(spec: ServiceSpec, { source, backup }: VolumePolicy): st
   return methodOf(backup).warnings?.(spec, source, backup) ?? [];
 }
 
-/** A mount without options takes any volume of its name, since somebody may have created that by hand. */
+/**
+ * Warns if a mount loses its driver options. A mount without options accepts any existing volume with its name, since
+ * somebody may have created that volume by hand.
+ */
 export function droppedOptionWarnings(spec: ServiceSpec, before: ServiceSpec): string[] {
   const hasOptions = ({ volume_options: options }: Mount): boolean =>
     Object.keys(options?.driver_config?.options ?? {}).length > 0;

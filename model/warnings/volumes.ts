@@ -1,4 +1,4 @@
-/** Warnings about the data of local volumes that depend on the cluster. */
+/** Warnings about the data of local volumes that depend on the cluster's state. */
 import { SwarmError } from '../../lib/errors.js';
 import { someOf } from '../../lib/some-of.js';
 import type { ServiceSpec } from '../../proto/types.js';
@@ -33,18 +33,19 @@ export async function volumeWarnings(proposal: Proposal, access: RuleAccess): Pr
   return [...moved, ...(await unlessPresent(renamings, access)), ...new Set(ofEach), ...unchosenWarnings(specs, facts)];
 }
 
-/** Asks the engines, which may have the volume from Docker Compose. */
+/** Drops the warnings about new volumes that an engine already has, for example from Docker Compose. */
 async function unlessPresent(renamings: readonly Renaming[], { cluster, call }: RuleAccess): Promise<string[]> {
   if (renamings.length === 0) return [];
   const volumes = renamings.map(({ source }) => source);
   const found = await cluster.findComposeProjects({ volumes, is_quick: false }, call).catch((error: unknown) => {
-    if (!(error instanceof SwarmError)) throw error; // otherwise the manager is older, or the caller may not ask
+    if (!(error instanceof SwarmError)) throw error; // a SwarmError means an older manager, or no permission
   });
   return renamings.filter(({ source }) => !found?.existing_volumes.includes(source)).map(({ text }) => text);
 }
 
 /**
- * An upgraded cluster behaves as before until somebody chooses. A service with only one node has nowhere else to start.
+ * Warns if nobody has chosen what happens when a volume's node is lost. An upgraded cluster keeps its old behaviour
+ * (start empty) until somebody does. A service that fits only one node is not at risk.
  */
 export function unchosenWarnings(specs: readonly ServiceSpec[], facts: VolumeFacts): string[] {
   if (facts.cluster.spec.on_loss !== 'inherit') return [];
@@ -59,7 +60,10 @@ export function unchosenWarnings(specs: readonly ServiceSpec[], facts: VolumeFac
 }
 const NAMES_SHOWN = 20;
 
-/** Warns once, when a stack's own volume has the name of another's, as "shop" + "db_data" and "shop_db" + "data". */
+/**
+ * Warns once if a stack's volume has the same full name as another stack's, as with "shop" + "db_data" and "shop_db" +
+ * "data".
+ */
 function warnOfOtherCreators(spec: ServiceSpec, before: ServiceSpec | null, { volumes }: VolumeFacts): string[] {
   const had = new Set(before ? mountedVolumes(before).map(([name]) => name) : []);
   return mountedVolumes(spec).flatMap(([name, stack]) => {
@@ -78,14 +82,17 @@ function execOffWarnings({ volumes, labels }: ServiceSpec, { cluster }: VolumeFa
     .map(({ source }) => `volume ${source}: its backups will fail, since ${cause} forbids the commands of x-backup`);
 }
 
-/** Warns once, when the service gets the volume. `earlier`: other services of the same change. */
+/**
+ * Warns once, when a service gets a volume name that other services use on other nodes. `earlier` are the preceding
+ * services of the same change.
+ */
 function separateDataWarnings(
   spec: ServiceSpec,
   before: ServiceSpec | null,
   earlier: readonly ServiceSpec[],
   facts: VolumeFacts,
 ): string[] {
-  if (isJob(spec)) return []; // it waits for the data of the other service
+  if (isJob(spec)) return []; // a job waits for the other service's data
   const own = nodesFor(spec, facts);
   const isApart = (ids: readonly string[]): boolean => ids.length > 0 && !own.some(({ id }) => ids.includes(id));
   const had = before ? localVolumes(before.task_template) : [];

@@ -1,4 +1,4 @@
-/** Warns of each change after which the WAL of a database is no longer archived, whatever its cause. */
+/** Warns about any change after which a database's write-ahead log (WAL) is no longer archived. */
 import type { ServiceSpec } from '../../proto/types.js';
 import { effectivePolicy } from '../stack/backup.js';
 import { listArchivedVolumes, namedVolumes } from '../volume/policy.js';

@@ -1,4 +1,10 @@
-/** The settings of a container in the words of a stack file: the opposite of convert/container.ts. */
+/**
+ * Formats a ContainerSpec with the keys and units of a stack file, so that plans and the timeline can show differences.
+ * This is the inverse of stackfiles/convert/container.ts.
+ *
+ * `message({…})` maps each field to a formatter, and `at(key, formatter)` gives the field its key in a stack file. The
+ * other combinators are in formatters.ts.
+ */
 import type { VariableReference } from '../../proto/gen/swarm/v1/VariableReference.js';
 import { STACK_LABEL } from '../labels.js';
 import type { ConfigReference } from '../../proto/gen/swarm/v1/ConfigReference.js';
@@ -67,7 +73,7 @@ const mount = message<Mount>({
   ),
 });
 
-/** An anonymous volume has only its place. */
+/** An anonymous volume has no settings but its target, so it needs a text of its own. */
 const mounted: Row<Mount> = (one) => [
   ...(one.source === '' && one.type === 'volume' ? said('anonymous') : []),
   ...mount(one),
@@ -88,7 +94,7 @@ const file = message<FileTarget>({
   mode: at('mode', withDefault(0o444, permissions)),
 });
 
-/** The id matters only if another object has got the same name. One that a plan creates has no id yet. */
+/** The id matters only if another object has taken the same name. An object that the plan creates has no id yet. */
 const source = (name: string, id: string): Setting[] => [
   { path: [], text: inline(name), exact: `${inline(name)} (id ${id || 'not known yet'})` },
 ];
@@ -183,5 +189,5 @@ export const container = message<ContainerSpec>({
   storage_opt: at('storage_opt', mapping()),
   annotations: at('annotations', mapping()),
   never_pull: at('pull_policy', (never) => (never ? said('never') : [])),
-  pull_options: hidden, // a password
+  pull_options: hidden, // contains a password
 });

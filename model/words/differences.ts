@@ -1,4 +1,4 @@
-/** Differences between two specifications for people: in the words and units of a stack file. */
+/** Compares two specifications, and describes the differences with the keys and units of a stack file. */
 import { isDeepStrictEqual } from 'node:util';
 import { STACK_LABEL } from '../labels.js';
 import { meaningOf } from '../task/meaning.js';
@@ -20,11 +20,11 @@ export const describeDifference = ({ key, old, new: next }: Difference): string 
   `${key}: ${old ?? UNSET} -> ${next ?? UNSET}`;
 
 /**
- * Returns what differs, except for the name and the login for the registry. Without `old`, that is all that `next` sets.
- * Networks appear as the specifications name them, so pass these through `withNetworkNames` first.
+ * Returns the differences, except for the name and the registry login. Without `old`, returns everything that `next`
+ * sets. Networks appear as the specifications refer to them, so pass both through `withNetworkNames` first.
  *
- * Some changes have no words, such as another order of the variables. If they are the only reason for an update, or for
- * new tasks, they appear under the names of `inspect`.
+ * Some changes have no stack file key, such as a different order of the variables. If they are the only reason for an
+ * update, or for new tasks, they appear under the field names of `inspect`.
  */
 export function serviceDifferences(old: ServiceSpec | null, next: ServiceSpec): Difference[] {
   const ofTasks = taskDifferences(old && old.task_template, next.task_template);
@@ -33,7 +33,10 @@ export function serviceDifferences(old: ServiceSpec | null, next: ServiceSpec): 
   return orRaw(worded.length > 0 ? worded : compareOrderChoice(old, next), rest(old), rest(next));
 }
 
-/** Updates stop first by default, so to write that order changes only how tasks move. */
+/**
+ * Reports setting or unsetting an explicit `order: stop-first`. Updates stop first by default, so it only changes how
+ * tasks move between nodes.
+ */
 function compareOrderChoice(old: ServiceSpec | null, next: ServiceSpec): Difference[] {
   return (['update_config', 'rollback_config'] as const).flatMap((which) => {
     const [was, is] = [old?.[which]?.order_unset, next[which]?.order_unset];
@@ -43,7 +46,7 @@ function compareOrderChoice(old: ServiceSpec | null, next: ServiceSpec): Differe
 }
 
 function taskDifferences(old: TaskSpec | null, next: TaskSpec): Difference[] {
-  if (isDeepStrictEqual(old, next)) return []; // much cheaper than wording both, and managers do this for each update
+  if (isDeepStrictEqual(old, next)) return []; // much cheaper than formatting both; managers do this for each update
   const [before, after] = [old && meaningOf(old), meaningOf(next)];
   return orRaw(differences(task, before, after), { task_template: before }, { task_template: after });
 }
@@ -72,7 +75,7 @@ export function differences<Value>(row: Row<Value>, old: Value | null, next: Val
   });
 }
 
-/** A key can occur twice, as a variable can. It then has both values. */
+/** A key can occur twice, such as that of a repeated variable. It then has both values. */
 function byKey(settings: readonly Setting[]): Map<string, Setting> {
   const found = new Map<string, Setting>();
   for (const setting of settings) {

@@ -40,7 +40,8 @@ interface Parts {
 }
 
 /**
- * Splits both values into named parts, if they can be compared that way. A missing value counts as one without parts.
+ * Splits both values into named parts, if they can be compared that way. A missing value counts as a value without
+ * parts.
  */
 function asParts(old: unknown, next: unknown): [Parts | undefined, Parts | undefined] {
   const [before, after] = [partsOf(old), partsOf(next)];

@@ -1,4 +1,7 @@
-/** The parts of tables that turn a message into settings, as a stack file would have them. */
+/**
+ * Combinators for the tables that format a specification as a flat list of settings, with the keys and units of a stack
+ * file. Plans and the timeline compare two such lists to show what has changed.
+ */
 import { createHash } from 'node:crypto';
 import { formatDuration, formatSize } from '../../lib/units.js';
 
@@ -12,13 +15,16 @@ export interface Setting {
   isDefault?: boolean;
 }
 
-/** Returns the settings of a value. Their paths start where the value is. */
+/** Converts a value to its settings, whose paths are relative to the value. */
 export type Row<Value> = (value: Value) => Setting[];
 export type Rows<Message> = { [Field in keyof Message]?: Row<NonNullable<Message[Field]>> };
 
 const isSet = <Value>(value: Value): value is NonNullable<Value> => value !== null && value !== undefined;
 
-/** A field without a row appears under its own name, so that a new field is never invisible. */
+/**
+ * Formats a message field by field. A field without a formatter appears under its own name, so that a new field is
+ * never invisible.
+ */
 export function message<Message extends object>(rows: Rows<NoInfer<Message>>): Row<Message> {
   const settingsOf = <Field extends keyof Message & string>(field: Field, value: Message[Field]): Setting[] =>
     isSet(value) ? (rows[field] ?? at(field))(value) : [];
@@ -28,7 +34,7 @@ export function message<Message extends object>(rows: Rows<NoInfer<Message>>): R
   };
 }
 
-/** Puts the settings of `row` under a key such as `deploy.placement`. */
+/** Puts the settings from `formatter` under a key such as `deploy.placement`. */
 export function at<Value>(key: string, row: Row<Value> = plain): Row<Value> {
   return (value) => under(key.split('.'), row(value));
 }
@@ -40,7 +46,9 @@ export const said = (text: string): Setting[] => [{ path: [], text }];
 
 export const hidden: Row<unknown> = () => [];
 
-/** Shows any value. As in the .proto files, zero, false and empty values mean that nothing is set. */
+/**
+ * The default formatter, for any value. As in the .proto files, zero, false and empty values mean that nothing is set.
+ */
 export function plain(value: unknown): Setting[] {
   if (!value) return [];
   if (value instanceof Uint8Array) return value.length > 0 ? digested(value) : [];
@@ -72,11 +80,11 @@ export function inline(value: unknown): string {
     .join(', ')}}`;
 }
 
-/** Returns `environment.PATH`, or `labels[traefik.enable]` for a name that is no plain word. */
+/** Returns `environment.PATH`, or `labels[traefik.enable]` for a name that is not a plain word. */
 export const keyOf = ([first = '', ...names]: readonly string[]): string =>
   first + names.map((name) => (/^[\w-]+$/.test(name) ? `.${name}` : `[${name}]`)).join('');
 
-/** For a field in which zero and false mean something. */
+/** Shows the value even if it is zero or false, for fields in which these have a meaning. */
 export const always: Row<unknown> = (value) => said(inline(value));
 export const alwaysDuration: Row<number> = (nanos) => said(formatDuration(nanos));
 
@@ -90,7 +98,7 @@ export const cpus = unlessZero((nanos) => (nanos / 1e9).toFixed(9).replace(/\.?0
 export const percent = unlessZero((value) => `${value}%`);
 export const permissions: Row<number> = (mode) => said(`0${mode.toString(8).padStart(3, '0')}`);
 
-/** Shows a value of an enumeration as files spell it. */
+/** Shows a value of an enumeration as stack files spell it. */
 export const word: Row<string> = (value) => said(value.replaceAll('_', '-'));
 
 export function withDefault<Value>(usual: NoInfer<Value>, row: Row<Value>): Row<Value> {
@@ -107,7 +115,7 @@ export function named<Item>(nameOf: (item: Item) => string, row: Row<Item>): Row
   return (items) => items.flatMap((item) => under([nameOf(item)], row(item)));
 }
 
-/** Shows a mapping whose keys users choose. An empty value counts there. */
+/** Shows a mapping whose keys users choose. Empty values are shown too. */
 export function mapping(...hiddenKeys: string[]): Row<Readonly<Record<string, string>>> {
   return (pairs) =>
     Object.entries(pairs).flatMap(([key, value]) => (hiddenKeys.includes(key) ? [] : under([key], always(value))));

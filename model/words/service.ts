@@ -1,4 +1,10 @@
-/** The settings of a service in the words of a stack file: the opposite of stackfiles/convert/. */
+/**
+ * Formats a ServiceSpec with the keys and units of a stack file, so that plans and the timeline can show differences.
+ * This is the inverse of stackfiles/convert/.
+ *
+ * `message({…})` maps each field to a formatter, and `at(key, formatter)` gives the field its key in a stack file. The
+ * other combinators are in formatters.ts.
+ */
 import { formatSize } from '../../lib/units.js';
 import { formatQuorum } from '../disruption/members.js';
 import { PRE_DEPLOY_LABEL, STACK_IMAGE_LABEL, STACK_LABEL } from '../labels.js';
@@ -116,7 +122,7 @@ const rollout = message<UpdateConfig>({
   order_unset: hidden,
 });
 
-/** Returns the short form, followed by what only the long form can say. */
+/** Returns the port in Compose's short syntax, followed by the options that only the long syntax has. */
 function port({ host_ip, published_port, target_port, protocol, publish_mode, ...rest }: PortConfig): string {
   const address = host_ip.includes(':') ? `[${host_ip}]` : host_ip;
   const numbers = `${address && `${address}:`}${published_port || ''}:${target_port}`.replace(/^:/, '');
@@ -167,7 +173,7 @@ const route: Row<Route> = (one) => {
   return [{ path: [], text, exact: `${text} (id of the secret ${ids})` }];
 };
 
-/** All but the name and the template of the tasks. */
+/** Formats all fields except the name and the task template. */
 export const service = message<ServiceSpec>({
   name: hidden,
   task_template: hidden,

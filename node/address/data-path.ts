@@ -1,4 +1,4 @@
-/** Chooses the address of this host's end of overlay networks. */
+/** Chooses the data path address: this host's endpoint for the traffic of overlay networks. */
 import { isIP } from 'node:net';
 import type { DataPath } from '../../agent/data-path.js';
 import { isOfHost } from '../../model/network/reach.js';
@@ -29,8 +29,8 @@ export async function dataPath(
   const isOfInterface = dataPathAddr !== '' && isIP(dataPathAddr) === 0;
   if (isHere) return { announced: chosen, local: chosen, ...(isOfInterface && { isOfInterface }) };
   const local = await towards(managers);
-  // While a host starts, it may reach the managers before the right interface is up. An address that was never on this
-  // host belongs to something outside, such as a gateway.
+  // While a host boots, it may reach the managers before the intended interface is up, so `local` is a stand-in. An
+  // address that was never on this host belongs to something external, such as a NAT gateway, and is not waited for.
   const isExpected = chosen !== '' && (dataPathAddr !== '' || advertiseInterface !== '');
   return { announced: chosen === '' ? local : chosen, local, ...(isExpected && { isStandIn: true }) };
 }

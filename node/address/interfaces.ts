@@ -1,3 +1,4 @@
+/** Resolves the address flags of `swarm init` and `swarm join` against this host's network interfaces. */
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
@@ -6,7 +7,7 @@ import { isOfHost, isContainerInterface } from '../../model/network/reach.js';
 import { formatAddr, parseAddr, type HostPort } from '../../proto/rpc/address.js';
 import { sourceAddress } from './route.js';
 
-export const CLUSTER_PORT = 2377; // Docker's
+export const CLUSTER_PORT = 2377; // as in Docker Swarm
 
 /** An address of one of this host's interfaces, as `os.networkInterfaces` lists them. */
 export interface InterfaceAddress {
@@ -36,7 +37,7 @@ export function parseHostPort(text: string, field: string): HostPort {
   return { host, port };
 }
 
-/** Returns an IP address as it is, and for the name of an interface its only address. Throws INVALID_FIELD. */
+/** Returns the canonical form of an IP address, or the only address of a named interface. Throws INVALID_FIELD. */
 export function resolveInterface(host: string, interfaces: readonly InterfaceAddress[], field: string): string {
   if (isIP(host)) return canonicalAddress(host);
   const own = interfaces.filter((entry) => entry.interface === host);
@@ -99,14 +100,13 @@ export function advertiseAddress(flag: string, listen: HostPort, interfaces: rea
   throw swarmError('ADDRESS_UNCLEAR', { detail });
 }
 
-/** Whether the host chose this address for itself (RFC 3927, RFC 4291 2.5.6). Other networks cannot reach it. */
+/** Whether the address is link-local (RFC 3927, RFC 4291 2.5.6), so that other networks cannot reach it. */
 export const isLinkLocal = ({ address }: InterfaceAddress): boolean => /^(169\.254\.|fe[89ab][0-9a-f]:)/i.test(address);
 
 /**
- * Returns the names and addresses at which clients may call this host, the most reliable first: those that its user
- * gave (`given`), the advertised address, which may belong to a gateway in front of the host, and the host's own.
- * Addresses on its bridges are for containers on this host. The link-local address that comes with each container is
- * left out.
+ * Returns the names and addresses at which clients may call this host, the most reliable first: the `configured` names,
+ * the advertised address (which may belong to a gateway in front of the host), the host's own addresses, and those of
+ * its container bridges, for local containers. Omits the link-local address that comes with each container's interface.
  */
 export function clientNames(
   given: readonly string[],
@@ -120,9 +120,9 @@ export function clientNames(
 }
 
 /**
- * Like `advertiseAddress`, for a node that joins. Of several addresses, it returns the one from which this host reaches
- * the cluster's managers. (Docker uses the source address that the manager sees.) Throws INVALID_FIELD, and
- * ADDRESS_UNCLEAR if it has no route to any manager.
+ * Like `resolveAdvertiseAddress`, for a joining node. If the host has several addresses, returns the one from which
+ * this host reaches the cluster's managers. (Docker uses the source address that the manager sees.) Throws
+ * INVALID_FIELD, and ADDRESS_UNCLEAR if it has no route to any manager.
  */
 export async function advertiseTowards(
   managers: readonly string[],
@@ -145,7 +145,9 @@ export async function advertiseTowards(
   }
 }
 
-/** Returns the address, host:port, for a new manager that joined as a worker without one. Throws ADVERTISE_MISSING. */
+/**
+ * Returns the advertise address (host:port) for a promoted worker that joined without one. Throws ADVERTISE_MISSING.
+ */
 export async function addressForManager(listenAddr: string, managers: readonly string[]): Promise<string> {
   try {
     return formatAddr(await advertiseTowards(managers, '', parseAddr(listenAddr), interfaceAddresses()));
@@ -154,7 +156,7 @@ export async function addressForManager(listenAddr: string, managers: readonly s
   }
 }
 
-/** Returns the address to listen on. 0.0.0.0 means every address, as in Docker, and so becomes [::] for IPv6. */
+/** Returns the address to bind. 0.0.0.0 means all addresses, as in Docker, so it becomes [::] on an IPv6 node. */
 export function everyAddress(listenAddr: string, advertiseAddr: string): string {
   const { host, port } = parseAddr(listenAddr);
   const isIpv6 = isIP(parseAddr(advertiseAddr).host) === 6;

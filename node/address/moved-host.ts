@@ -2,7 +2,7 @@
  * A host whose address changes (DHCP, or a move to another network) stays the same node: it announces the new address.
  * These are pure functions of node.json and the host's addresses.
  *
- * An address is replaced only if it was once on an interface of this host. Otherwise it belongs to something outside,
+ * An address is replaced only if it was once on an interface of this host. Otherwise it belongs to something external,
  * such as a NAT gateway, and only the user can change it. The new address must be on the same interface: while a host
  * boots, its other networks may be up before the right one.
  */
@@ -11,7 +11,7 @@ import { formatAddr, parseAddr } from '../../proto/rpc/address.js';
 import { isLinkLocal, type InterfaceAddress } from './interfaces.js';
 import type { NodeState } from '../state/directory.js';
 
-/** Returns `state` with the interface that has its advertised address. If none has it, the last one stays. */
+/** Records in `state` which interface has the advertised address. If none has it, the previous value stays. */
 export function located(state: NodeState, interfaces: readonly InterfaceAddress[]): NodeState {
   const on = interfaceOf(state.advertiseAddr, interfaces);
   return on === '' || on === state.advertiseInterface ? state : { ...state, advertiseInterface: on };
@@ -24,13 +24,13 @@ export function interfaceOf(addr: string, interfaces: readonly InterfaceAddress[
   return interfaces.find(({ address }) => address === host)?.interface ?? '';
 }
 
-/** Whether the advertised address was once on an interface of this host and is on none at present. */
+/** Whether the advertised address was once on an interface of this host and is now on none. */
 export function isMoved(state: NodeState, interfaces: readonly InterfaceAddress[]): boolean {
   return state.advertiseInterface !== '' && interfaceOf(state.advertiseAddr, interfaces) === '';
 }
 
 /**
- * Returns the `state` of a host that has moved, with its interface's present address in place of the old one: as the
+ * Returns the `state` of a host that has moved, with its interface's current address in place of the old one: as the
  * advertised address, as the listen address if that was the same, and among the managers. Returns undefined if the
  * interface does not have exactly one address of that IP version.
  */

@@ -3,9 +3,8 @@ import { isIP } from 'node:net';
 import type { HostPort } from '../../proto/rpc/address.js';
 
 /**
- * Returns the address from which this host reaches another. If it has several, this is the one in the other's network.
- * The kernel's routing table decides, and nothing is sent. Throws if there is no route, or if the name does not
- * resolve.
+ * Returns the local address that the kernel's routing table selects for traffic to another host. Sends nothing. Throws
+ * if there is no route, or if the name does not resolve.
  */
 export async function sourceAddress({ host, port }: HostPort): Promise<string> {
   const socket = createSocket(isIP(host) === 6 ? 'udp6' : 'udp4');

@@ -1,8 +1,8 @@
 /**
- * Finds this host's address, at the start of the daemon and while it runs. DHCP can change the address at any time.
- * Until the node reports the new one, others send the traffic for its tasks to the old one.
+ * Detects changes of this host's address, at the start of the daemon and while it runs. DHCP can change the address at
+ * any time. Until the node reports the new address, other nodes send the traffic for its tasks to the old one.
  *
- * Owns: the regular check of the host's addresses.
+ * Owns: the periodic check of the host's addresses.
  * Never: changes the membership; daemon/address-restarter.ts does when it is notified.
  */
 import type { Cancel, Clock, Millis } from '../../lib/clock.js';
@@ -40,8 +40,8 @@ export function hereNow(stored: NodeState, { interfaces, log }: Surroundings): N
 }
 
 /**
- * Detects a copied state directory. If a manager has a new address, but a node with its identity still answers at the
- * old one, there are two machines, and this one has the copy.
+ * Detects a clone: a machine with a copy of another node's state directory. If a manager has a new address, but a node
+ * with its identity still responds at the old one, this machine is the clone. Returns the state to use.
  */
 export async function unlessCopied(
   stored: NodeState,
@@ -64,7 +64,7 @@ export async function unlessCopied(
 const LOOK_EVERY: Millis = 5_000;
 
 interface WatchOptions extends Surroundings {
-  /** Returns the state of the present membership, or undefined if there is none. */
+  /** Returns the content of node.json, or undefined if this host is not in a swarm. */
   state: () => NodeState | undefined;
   /** Called when two checks in a row found the same new address: while a network starts, addresses come and go. */
   onMoved: () => void;
@@ -73,7 +73,7 @@ interface WatchOptions extends Surroundings {
 export class AddressWatch {
   readonly #options: WatchOptions;
   #cancel: Cancel = () => undefined;
-  /** What the last check found in place of the advertised address. Undefined if that address was present. */
+  /** The new address that the last check found. "" if there is no unique one, undefined if the host has not moved. */
   #instead: string | undefined;
   #notice = '';
 
@@ -104,7 +104,7 @@ export class AddressWatch {
     const told = this.#notice;
     this.#instead = undefined;
     this.#notice = '';
-    // A copy keeps the address of the original machine.
+    // A clone keeps the address of the original machine.
     if (!state || state.isCopy || !isMoved(state, addresses)) return;
     this.#instead = relocated(state, addresses)?.advertiseAddr ?? '';
     if (this.#instead !== before) return;

@@ -1,4 +1,4 @@
-/** Restarts the member when the host has a new address. Containers keep running. */
+/** Restarts the node's Member (agent and manager) when the host has a new address. Containers keep running. */
 import { messageOf } from '../../lib/errors.js';
 import { AddressWatch } from '../address/watch.js';
 import type { Membership } from '../membership/membership.js';
@@ -32,7 +32,7 @@ export class AddressRestarter implements Part {
   #moved(): void {
     const membership = this.#membership;
     const { member, isChanging, dependencies } = membership;
-    if (!member || isChanging) return; // the next check comes soon
+    if (!member || isChanging) return; // the next check will retry
     this.#restarting = membership
       .change('a new address', () => membership.restart(member, 'restart'))
       .catch((error: unknown) =>

@@ -1,4 +1,7 @@
-/** The local control socket. Serves LocalNode always, and Control: that of the manager, or a refusal with advice. */
+/**
+ * The local control socket, which the `swarm` CLI talks to. It always serves the LocalNode service. The Control service
+ * is served by this host's manager; without a manager, its calls fail with advice.
+ */
 import type {
   ServerDuplexStream,
   ServerWritableStream,
@@ -21,7 +24,7 @@ import { switched, type SwitchedHandlers } from './control-switch.js';
 import { localNodeHandlers, type LocalNodeApi } from './local-service.js';
 import type { DaemonOptions } from './options.js';
 
-const SOCKET_MODE = 0o660; // root and the socket's group, as Docker's
+const SOCKET_MODE = 0o660; // root and the socket's group, as for Docker's socket
 const CLOSE_GRACE_MS = 500;
 
 export class ControlSocket {
@@ -48,9 +51,9 @@ export class ControlSocket {
       log.warn({ reason: messageOf(error) }, 'only root may use the control socket');
     });
   }
-  /** Serves the same to a client on the network. */
+  /** Serves the same services on a connection from an authenticated client on the network. */
   serve(socket: Socket, caller: Caller): void {
-    // The server of HTTP/2 would refuse a connection whose handshake has chosen HTTP/1.1.
+    // The HTTP/2 server would reject a connection whose TLS handshake has negotiated HTTP/1.1.
     Object.assign(socket, { alpnProtocol: 'h2', allowHalfOpen: false });
     this.#server.serve(
       { socket, peer: formatAddr({ host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0 }) },
@@ -70,14 +73,17 @@ export class ControlSocket {
   }
 }
 
-/** The manager checks its own calls, since the Docker API and the page reach it without this server. */
+/**
+ * Authorizes LocalNode calls. The manager authorizes Control calls itself, since the Docker API and the web UI bypass
+ * this server.
+ */
 function refusalByRole(holder: Holder, method: string): SwarmError | undefined {
   const [service, name = ''] = method.split('.');
   if (service === 'Control') return undefined;
   return roleRefusal(holder, (NODE_CALLS as Partial<Record<string, Role>>)[name] ?? 'admin', `the call ${name}`);
 }
 
-/** Returns handlers for a service that this node cannot serve. Every call fails with the current result of `why`. */
+/** Returns handlers for a service that this node cannot serve. Every call fails with a fresh `createError()`. */
 function refuseAll(definition: ServiceDefinition, why: () => SwarmError): UntypedServiceImplementation {
   const handlers: UntypedServiceImplementation = {};
   for (const [name, method] of Object.entries(definition)) {

@@ -1,6 +1,6 @@
 /**
- * Serves the manager's control API on the local socket while this host has a manager. When the manager closes, its open
- * streams end with a reason. Otherwise a watching command would wait forever for changes that this host no longer
+ * Tracks the open streams of the manager's control API on the local socket, so that they can be ended with an error
+ * when the manager closes. Otherwise a watching command would wait forever for changes that this host no longer
  * receives.
  */
 import type {

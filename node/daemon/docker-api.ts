@@ -1,4 +1,4 @@
-/** Serves the Docker API (api/) on this host, from its own manager or, for reads, from another node's. */
+/** Serves the Docker API (api/) on this host, backed by its own manager or, for reads, by another node's manager. */
 import type { HostApi } from '../../api/host.js';
 import { DockerApi } from '../../api/server.js';
 import { makeFolder } from '../../api/unix-socket.js';
@@ -49,7 +49,7 @@ export function dockerApiServer(
   const cluster = (): ClusterApi => membership.manager().api;
   const reads = (): ClusterReads => {
     const { remote, manager } = membership.member ?? {};
-    // A manager refuses calls while it joins or leaves its group.
+    // A manager rejects calls while it joins or leaves the raft group.
     return remote?.api && !(hasManager && manager?.standing.voter) ? remote.api : cluster();
   };
 
@@ -63,7 +63,7 @@ export function dockerApiServer(
       try {
         await api.listenLocally(readOnlySocket);
       } catch (error) {
-        // Another daemon on this host may own them. Two daemons that share a folder are supported.
+        // Another daemon on this host may own the sockets. Two daemons that share a folder are supported.
         log.warn({ reason: messageOf(error) }, 'the Docker API is not served on its local sockets');
       }
     },

@@ -6,7 +6,7 @@ import { recoveryHandlers, type RecoveryApi } from '../../proto/rpc/backup-servi
 /** What the daemon offers to users of its own host. */
 export interface LocalNodeApi extends HostApi, RecoveryApi {}
 
-/** Connects the calls of `swarm` on this host to the daemon. */
+/** Returns the gRPC handlers of the LocalNode service, which the `swarm` CLI calls on this host. */
 export function localNodeHandlers(daemon: LocalNodeApi): LocalNodeHandlers {
   return {
     GetStatus: unary(() => daemon.status()),

@@ -7,7 +7,7 @@ import type { MetricsServer } from '../metrics/server.js';
 import type { Part } from '../parts.js';
 import type { DaemonOptions } from './options.js';
 
-/** Serves the metrics of the present member, if `swarmd --metrics` asks for it. Otherwise their code is not loaded. */
+/** Serves Prometheus metrics if `swarmd --metrics` is set. Otherwise the metrics code is not even loaded. */
 export function metricsServer(
   { metricsAt: at, version, clock, log }: DaemonOptions,
   membership: Membership,

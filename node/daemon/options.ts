@@ -25,18 +25,18 @@ export interface DaemonOptions {
   };
   /** Where metrics are served. Default: nowhere. */
   metricsAt?: HostPort;
-  /** Where and how the page is served to a team. Default: nowhere. */
+  /** Where and how the web UI is served. Default: nowhere. */
   page?: PageSettings | undefined;
   engine: Engine;
   /** Folder for the files of tasks' secrets and configs. */
   tasksDir: string;
-  /** Folder for the files of the proxy. Default: the node serves no routes. */
+  /** Folder for the files of the reverse proxy. Default: the node serves no routes. */
   proxyDir?: string;
   /** What tasks may do on this host beyond a plain container (model/service/opt-ins.ts). */
   allowed: readonly string[];
   /** Returns one line for each requirement of a node that the host does not meet. */
   shortcomings?: FindShortcomings;
-  /** Reads what the host and its containers use. Default: no samples are taken. */
+  /** Measures the resource usage of the host and its containers. Default: no samples are taken. */
   meter?: Meter;
   /** Runs the programs that set up networks. */
   commands: Commands;

@@ -7,7 +7,7 @@ import type { TeamPage } from '../page/team-page.js';
 import type { Part } from '../parts.js';
 import type { DaemonOptions } from './options.js';
 
-/** Serves the page for a team, if `swarmd --ui` asks for it. Otherwise its code is not loaded. */
+/** Serves the web UI on the network if `swarmd --ui` is set. Otherwise its code is not even loaded. */
 export function pageServer(options: DaemonOptions, membership: Membership, faults: Faults): Part {
   const { page: settings, interfaces } = options;
   if (!settings) return {};

@@ -9,8 +9,9 @@ import type { LiveIdentity } from '../../proto/rpc/identity.js';
 const TIMEOUT_MS = 3_000;
 
 /**
- * Tells a manager this host's time, and gets its time. With a wrong clock, its certificate cannot be verified, so the
- * answer is only good for a message. Returns CLOCK_WRONG if the two differ.
+ * Sends this host's time to a manager, and gets the manager's time. Returns CLOCK_WRONG if they differ. With a wrong
+ * clock the manager's certificate cannot be verified, so the result is untrusted and only fit for an error message.
+ * `shows`: the identity to present as a client certificate.
  */
 export async function compareClocks(
   { addr, shows }: { addr: string; shows?: LiveIdentity },

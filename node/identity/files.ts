@@ -1,7 +1,7 @@
 /**
  * This node's identity on disk, in <state-dir>/certificates. Key and certificate share one file, which only its owner
  * can read. So a renewal is a single rename, and no crash leaves a key beside another key's certificate. On a manager
- * the key is sealed (node/keys/): the files of a locked manager do not allow anyone to act as a manager.
+ * the key is sealed (encrypted, see node/keys/), so that the files of a locked manager let nobody act as a manager.
  */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
@@ -22,14 +22,14 @@ const NODE_FILE = 'swarm-node.pem';
 const SEALED_BEGIN = '-----BEGIN SEALED PRIVATE KEY-----';
 const SEALED_END = '-----END SEALED PRIVATE KEY-----';
 
-/** `cipher`: seals the private key. */
+/** `cipher`: encrypts the private key. */
 export async function saveIdentity(stateDir: string, identity: Identity, cipher?: Cipher): Promise<void> {
   const key = cipher ? sealKey(identity.keyPem, cipher) : identity.keyPem;
   await writeWithCopy(stateDir, `${FOLDER}/${ROOT_FILE}`, identity.rootPem);
   await writeWithCopy(stateDir, `${FOLDER}/${NODE_FILE}`, `${key}${identity.certificatePem}`);
 }
 
-/** Returns the node's id from its certificate, which is never sealed. Undefined without one. Throws STATE_DAMAGED. */
+/** Returns the node id in the certificate, which is never sealed, or undefined without a file. Throws STATE_DAMAGED. */
 export async function certifiedNode(stateDir: string): Promise<string | undefined> {
   const path = join(stateDir, FOLDER, NODE_FILE);
   const node = await readIfThere(path);
@@ -47,8 +47,8 @@ export async function isIdentitySealed(stateDir: string): Promise<boolean> {
 }
 
 /**
- * Returns undefined if there is no identity. `cipher` opens the private key if it is sealed. Throws STATE_DAMAGED, but
- * accepts an expired certificate: see `expiryOf`.
+ * Returns undefined if there is no identity. `cipher` decrypts the private key if it is sealed. Throws STATE_DAMAGED,
+ * but accepts an expired certificate: see `findExpiredError`.
  */
 export async function loadIdentity(stateDir: string, cipher?: Cipher): Promise<Identity | undefined> {
   const nodePath = join(stateDir, FOLDER, NODE_FILE);
@@ -77,7 +77,7 @@ function sealKey(keyPem: string, cipher: Cipher): string {
   return `${SEALED_BEGIN}\n${sealed.replace(/.{64}/g, '$&\n')}\n${SEALED_END}\n`;
 }
 
-/** Returns the file's text, with the private key opened if it was sealed. */
+/** Returns the file's text, with the private key decrypted if it was sealed. */
 function openKey(node: string, path: string, cipher: Cipher | undefined): string {
   const begin = node.indexOf(SEALED_BEGIN);
   const end = node.indexOf(SEALED_END);
@@ -119,7 +119,7 @@ function flawOf(
 ): string | undefined {
   if (!certificate.checkPrivateKey(createPrivateKey(keyPem))) return "the key is not the certificate's";
   const parse = (pem: string): X509Certificate => new X509Certificate(pem);
-  // Its dates are checked when it is used.
+  // Verify the chain as of the certificate's start. Expiry is checked when the certificate is used.
   const then = parseTime(certificate.validFrom);
   if (voucherOf(certificate, certificatesIn(rootPem), between.map(parse), then) === undefined)
     return `the root in ${ROOT_FILE} has not signed it`;

@@ -1,6 +1,7 @@
 /**
- * How a host becomes a node. At first it trusts no manager. It accepts the manager's root only if the digest matches
- * the join token, and sends the secret in the token only to a manager with a certificate signed by that root.
+ * Gets the first certificate of a joining host. At first the host trusts no manager. It accepts the manager's root CA
+ * only if the digest matches the join token, and sends the token's secret only to a manager with a certificate from
+ * that root.
  */
 import type { Clock } from '../../lib/clock.js';
 import { hasCode, swarmError } from '../../lib/errors.js';

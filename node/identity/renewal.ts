@@ -1,10 +1,10 @@
 /**
- * Renews this node's certificate in time.
+ * Renews this node's certificate before it expires.
  *
- * Owns: the decision when to get a new identity. IdentityStore writes it and brings it into use.
- * Watches: the dates of the certificate in use.
- * Never: gives up. It retries with backoff, even after the certificate has expired: a wrong clock may be corrected, and
- * a manager signs for itself. Never closes a connection: servers ask clients to reconnect when a certificate expires.
+ * Owns: the decision when to get a new identity. IdentityStore writes the identity and activates it.
+ * Watches: the validity period of the current certificate.
+ * Never: gives up. It retries with backoff even after expiry, since a wrong clock may be corrected, and a manager can
+ * sign its own certificate. Never closes a connection: servers ask clients to reconnect when a certificate expires.
  */
 import { X509Certificate } from 'node:crypto';
 import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
@@ -22,28 +22,28 @@ import { withNodeCa } from './join.js';
 import { requestIdentity, type SendRequest } from './request.js';
 
 /**
- * The certificate is renewed at a random point between these parts of its lifetime, as in swarmkit, so that nodes do
- * not all renew at once.
+ * The certificate is renewed at a random point between these fractions of its lifetime, as in swarmkit, so that nodes
+ * do not all renew at once.
  */
 const EARLIEST = 0.5;
 const LATEST = 0.8;
 const PRECISION = 1_000_000;
 /**
  * How often the date is checked. A single timer for the whole wait would ignore changes of the clock, and would stop
- * while the host sleeps. A host without a battery for its clock starts with the time at which it was turned off.
+ * while the host sleeps. A host without a clock battery boots with the time at which it was turned off.
  */
 const LOOK_EVERY_MS = 300_000;
 /**
- * After a start or a jump, a wrong clock is usually corrected within minutes. Until then, others may refuse what this
- * node has signed for itself.
+ * Checks are more frequent after a start or a clock jump, since a wrong clock is usually corrected within minutes.
+ * Until the next renewal, other nodes may reject a certificate that this node has signed for itself with that clock.
  */
 const FIRST_LOOKS = { every: 10_000, within: 3_600_000 };
-/** If the wall clock and the monotonic clock differ by more than this, the wall clock was set. */
+/** If the offset between wall clock and monotonic clock changes by more than this, the wall clock was set. */
 const SET_BY_MS = 60_000;
-/** How long a certificate may be early before it is replaced, and the longest pause between attempts at that. */
+/** How long a certificate may be not yet valid before it is replaced. Also caps the backoff between such attempts. */
 const EARLY_MS = 30_000;
 const RETRY = { first: 5_000, most: 300_000 };
-/** A running manager answers within this time, even if it must first wait for the end of an election. */
+/** A running manager responds within this time, even if it must first wait for the end of an election. */
 const MANAGER_TIMEOUT_MS = 5_000;
 
 /** Returns the time at which to renew a certificate with this validity. */
@@ -56,7 +56,7 @@ export interface RenewalOptions {
   identity: LiveIdentity;
   /** Writes the new identity durably, then uses it (IdentityStore.save). */
   save: (identity: Identity) => Promise<void>;
-  /** Sends requests: `throughManagers`, or on a manager its own CA. */
+  /** Sends certificate requests: to the managers (`createManagerCsrSender`), or on a manager to its own CA. */
   send: SendRequest;
   clock: Clock;
   random: Random;
@@ -68,7 +68,7 @@ export class Renewal {
   readonly #backoff: Backoff;
   readonly #worker: BackgroundWorker;
   readonly #renewing = new Mutex();
-  /** When to renew the certificate in use, and the start of its validity. */
+  /** When to renew the current certificate, and the start of its validity. */
   #due: Millis = 0;
   #validFrom: Millis = 0;
   /** When the daemon started or the wall clock was last set. Monotonic. */
@@ -112,8 +112,8 @@ export class Renewal {
     const wasSet = Math.abs(now - at - this.#clockOffset) > SET_BY_MS;
     this.#clockOffset = now - at;
     if (wasSet) this.#clockSetAt = at;
-    // The certificate is not valid yet. Either a manager signed it while its clock was ahead, or the clock
-    // is behind, as some are while their hosts start.
+    // Either a manager signed the certificate while its clock was ahead, or this clock is behind, as happens on some
+    // hosts during boot.
     const isEarly = now < this.#validFrom;
     this.#earlySince = isEarly ? (this.#earlySince ?? at) : undefined;
     const isWrong = this.#earlySince !== undefined && (wasSet || at - this.#earlySince >= EARLY_MS);
@@ -159,8 +159,8 @@ export class Renewal {
 }
 
 /**
- * Sends requests to one manager after the other, with this node's own certificate. Throws the answer of the last
- * manager that was reached, or if none was, the error of the last attempt.
+ * Returns a sender that tries the managers in turn, authenticating with this node's certificate. It throws the error of
+ * the last manager that was reached, or if none was, the error of the last attempt.
  */
 export function throughManagers(identity: LiveIdentity, addrs: () => readonly string[]): SendRequest {
   return async (csr, signal) => {
@@ -177,7 +177,7 @@ export function throughManagers(identity: LiveIdentity, addrs: () => readonly st
         );
       } catch (error) {
         if (signal?.aborted) throw error;
-        if (!hasCode(error, 'UNREACHABLE') || hasCode(why, 'UNREACHABLE')) why = error; // the next manager may answer
+        if (!hasCode(error, 'UNREACHABLE') || hasCode(why, 'UNREACHABLE')) why = error; // then try the next manager
       }
     }
     throw why;

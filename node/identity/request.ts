@@ -8,15 +8,15 @@ import type { Identity } from '../../proto/rpc/identity.js';
 import { certificatesIn, type Trust } from '../../proto/rpc/roots.js';
 import { createRequest, generateKeys, privateKeyToPem } from '../../proto/x509.js';
 
-/** Sends a certificate request (PKCS #10, PEM) to its signer. */
+/** Sends a certificate signing request (PKCS #10, PEM) to a CA. */
 export type SendRequest = (
   csr: Buffer,
   signal?: AbortSignal,
 ) => Promise<Pick<IssueNodeCertificateResponse, 'certificate' | 'root_certificate'>>;
 
 /**
- * Returns a new key with its certificate, and the roots to trust from now on. The roots that are already trusted must
- * vouch for the certificate. Throws the errors of `send`, and CERTIFICATE_REFUSED.
+ * Returns a new key with its certificate, and the roots to trust from now on. The certificate must also chain to a root
+ * that is already trusted. Throws the errors of `send`, and CERTIFICATE_REFUSED.
  */
 export async function requestIdentity(
   send: SendRequest,

@@ -1,8 +1,8 @@
 /**
- * Makes this node follow the roots that the managers announce: it gets a certificate signed by the first, and trusts
- * only these.
+ * Carries out a root CA rotation on this node. The managers announce a list of roots. The node gets a certificate
+ * signed by the first, and trusts exactly those in the list.
  *
- * Owns: the decision that the roots require another certificate or another trust.
+ * Owns: the decision whether the node needs a new certificate or a new trust bundle.
  * Watches: the roots that managers send to this node's agent, and those in the store of this host's own manager.
  * Writes: through its callbacks, one call at a time, retried with backoff.
  * Never: closes a connection. Servers do that when a root is no longer trusted.
@@ -17,14 +17,14 @@ import type { Random } from '../../lib/random.js';
 import type { Identity, LiveIdentity } from '../../proto/rpc/identity.js';
 import { certificatesIn, isSignedBy } from '../../proto/rpc/roots.js';
 
-/** The first wait is short: the manager that was asked may be milliseconds behind the one that announced the roots. */
+/** The first delay is short: the manager that we call may be milliseconds behind the one that announced the roots. */
 const RETRY = { first: 200, most: 15_000 };
 
 export type RootStep = 'rest' | 'renew' | 'trust';
 
 /**
- * Decides the next step towards the announced roots (PEM). The certificate of the first root comes before the trust: a
- * node that trusted only a root which has not signed its own certificate could reach no other node.
+ * Decides the next step towards the announced roots (PEM). `rest`: nothing to do. `renew` comes before `trust`: a node
+ * that trusted only a root which has not signed its own certificate could reach no other node.
  */
 export function rootStep({ certificatePem, rootPem }: Identity, told: string): RootStep {
   const [first] = certificatesIn(told);
@@ -34,8 +34,8 @@ export function rootStep({ certificatePem, rootPem }: Identity, told: string): R
 }
 
 /**
- * Whether to follow the roots in this host's manager without asking another. They may be old, so they can only remove
- * trust, and only if this node's certificate is valid without the removed roots.
+ * Whether the roots in this host's own manager can be applied without confirmation by another manager. They may be
+ * stale, so they may only remove roots, and only if this node's certificate stays valid without those.
  */
 export function dropsRoots(identity: Identity, stored: string): boolean {
   const trusted = certificatesIn(identity.rootPem);
@@ -49,9 +49,9 @@ export function dropsRoots(identity: Identity, stored: string): boolean {
 
 export interface RootReconcilerOptions {
   identity: LiveIdentity;
-  /** Requests a new certificate. The answer contains the roots to trust with it. */
+  /** Requests a new certificate. The response contains the roots to trust with it. */
   renew: () => Promise<unknown>;
-  /** Trusts only these roots, durably. */
+  /** Durably replaces the trusted roots. */
   trust: (roots: string) => Promise<void>;
   clock: Clock;
   random: Random;
@@ -87,11 +87,11 @@ export class RootReconciler {
   }
 
   /**
-   * Called when a manager has announced the roots. The certificate is requested at a random moment `within` that time,
-   * so that not all nodes do so at once.
+   * Called when a manager has announced the roots. The certificate is requested after a random delay of up to
+   * `jitterWindow`, so that not all nodes renew at once.
    */
   told(roots: string, within: Millis = 0): void {
-    if (roots === '' || roots === this.#told) return; // a manager that knows only one root announces none
+    if (roots === '' || roots === this.#told) return; // a manager with a single root announces none
     this.#told = roots;
     this.#within = within;
     this.#backoff.reset();

@@ -3,14 +3,16 @@ import type { LiveIdentity, Identity } from '../../proto/rpc/identity.js';
 import type { KeyRing } from '../../raft/key-ring.js';
 import { saveIdentity } from './files.js';
 
-/** Writes this node's identity, one write at a time: after renewals, and when the key that seals it changes. */
+/**
+ * Persists this node's key and certificate, one write at a time: after renewals, and when the encryption key changes.
+ */
 export class IdentityStore {
   readonly #stateDir: string;
   readonly #live: LiveIdentity;
   #ring: KeyRing | undefined;
   readonly #writes = new Mutex();
 
-  /** `ring`: seals the private key on the disk at present. */
+  /** `ring`: the keys with which the private key on the disk is currently sealed (encrypted). */
   constructor(stateDir: string, live: LiveIdentity, ring?: KeyRing) {
     this.#stateDir = stateDir;
     this.#live = live;
@@ -23,7 +25,7 @@ export class IdentityStore {
       this.#live.swap(identity);
     });
   }
-  /** Trusts only these roots, after writing them durably. */
+  /** Durably writes the trusted roots, then uses them. */
   trust(rootPem: string): Promise<void> {
     return this.#writes.run(async () => {
       const identity = { ...this.#live.current, rootPem };

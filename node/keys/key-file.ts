@@ -1,13 +1,12 @@
 /**
- * The keys of a manager's files, in one file of the state directory: manager-keys.json.
+ * The encryption keys of a manager's files, in manager-keys.json in the state directory.
  *
- * Owns: that file. It contains the data keys that seal the raft log and the private key of the node's certificate. They
- * are unencrypted, or, if the cluster is locked (autolock), sealed with the unlock key, which this host keeps only in
- * memory.
- * Writes: the whole file at once, with a rename. So a new unlock key and the data key that comes with it take effect
+ * Owns: that file. It contains the data keys that seal (encrypt) the raft log and the node's private key. The data keys
+ * are stored in plain text or, with autolock, sealed with the unlock key, which this host keeps only in memory.
+ * Writes: the whole file atomically, with a rename. So a new unlock key and the data key that comes with it take effect
  * together or not at all. At every moment exactly one of the two unlock keys opens the file, and with it everything
  * that was sealed before.
- * Never: uses a data key that is not durably in the file; drops one that still seals anything.
+ * Never: uses a data key before it is durable in the file, or drops a key that still seals anything.
  */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -19,7 +18,7 @@ import { writeWithCopy } from '../state/copies.js';
 
 const FILE = 'manager-keys.json';
 const FORMAT = 1;
-/** Context of this use of the unlock key, which separates it from any other. */
+/** Domain separation: distinguishes this use of the unlock key from any other. */
 const CONTEXT = 'swarm-ts manager keys';
 
 /** Keys in base64, either unencrypted or as JSON that the unlock key has sealed. */
@@ -31,7 +30,7 @@ type DataKeyText = { id: string; key: string };
 /** Decides how the file is sealed. */
 interface Lock {
   unlockKey: Uint8Array | undefined;
-  /** Index of the cluster object with this unlock key. 0: none yet. */
+  /** The raft index of the cluster object from which the unlock key came. 0: none yet. */
   version: number;
 }
 

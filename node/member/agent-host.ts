@@ -1,5 +1,6 @@
 /**
- * Runs the agent of this node, and passes what the managers tell it to the other parts of the member.
+ * Runs this node's agent, and passes the managers' updates on to the node's other parts: the role and root CA
+ * reconcilers, remote reads and the clone guard.
  *
  * Owns: the agent, and the managers' notice for this node's administrator.
  * Writes: the managers' addresses and the permission to read, in node.json.
@@ -139,7 +140,7 @@ export class AgentHost implements Part, AgentOwner {
     this.#options.copy.standDown(reason);
   }
 
-  /** A machine that the managers accept is not a copy, or no longer. */
+  /** A machine that the managers accept is not a clone of another node, or is no longer one. */
   #acceptedBy(managers: readonly string[]): void {
     const { file, copy, roles } = this.#options;
     this.#onAccepted();

@@ -1,6 +1,6 @@
 /**
- * While this node has no session, compares its clock with the managers'. So `swarm status` can name a wrong clock on
- * both sides, although TLS refuses every other call.
+ * While this node has no session with a manager, compares its clock with the managers'. So `swarm status` can name a
+ * wrong clock on both sides, although TLS rejects every other call.
  */
 import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
 import type { Clock, Millis } from '../../lib/clock.js';
@@ -10,7 +10,9 @@ import { compareClocks } from '../identity/compare-clocks.js';
 import type { Part } from '../parts.js';
 
 const EVERY: Millis = 15_000;
-/** The cause is another one. Managers in trouble do not need the handshakes of all nodes. */
+/**
+ * If the clocks agree, the outage has another cause. Struggling managers should be spared the handshakes of all nodes.
+ */
 const AFTER_SAME: Millis = 60_000;
 
 interface Options {

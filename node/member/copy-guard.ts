@@ -1,4 +1,6 @@
-/** Keeps a machine with a copied state directory from acting as the node that still runs on another machine. */
+/**
+ * Keeps a clone (a machine with a copied state directory) from acting as the node that still runs on another machine.
+ */
 import { messageOf, swarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
 import type { LiveIdentity } from '../../proto/rpc/identity.js';
@@ -9,14 +11,14 @@ interface Options {
   identity: LiveIdentity;
   file: NodeFile;
   manager: ManagerHost;
-  /** Called when the manager of a copy has closed. */
+  /** Called when a clone's manager has closed. */
   onClosed: () => void;
   log: Log;
 }
 
 export class CopyGuard {
   readonly #options: Options;
-  /** The reason with which managers refused this machine. */
+  /** The error with which the managers rejected this machine. */
   #refusal: Error | undefined;
 
   constructor(options: Options) {
@@ -27,20 +29,20 @@ export class CopyGuard {
   get isCopy(): boolean {
     return this.#options.file.state.isCopy === true;
   }
-  /** What to tell the administrator of a copy. */
+  /** The error to show to the administrator of a clone. */
   get reason(): Error {
     const { identity, file } = this.#options;
     const addr = file.state.advertiseAddr || 'another address';
     return this.#refusal ?? swarmError('NODE_COPIED', { id: identity.current.nodeId, addr });
   }
 
-  /** Opens the manager, unless this machine is a copy. Throws NODE_COPIED. */
+  /** Opens the manager, unless this machine is a clone. Throws NODE_COPIED. */
   async openManager(): Promise<void> {
     const { manager } = this.#options;
     if (this.isCopy) throw this.reason;
     await manager.open();
     if (!this.isCopy) return;
-    await manager.close(); // it was refused as a copy meanwhile
+    await manager.close(); // detected as a clone while it opened
     throw this.reason;
   }
 

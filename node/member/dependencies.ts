@@ -11,30 +11,30 @@ import type { HostPort } from '../../proto/rpc/address.js';
 import type { Faults } from '../../agent/faults.js';
 import type { InterfaceAddress } from '../address/interfaces.js';
 
-/** What a member and its parts get from the daemon. */
+/** What a SwarmMember and its parts get from the daemon. */
 export interface MemberDependencies {
   stateDir: string;
   /** Returns this host's current addresses. */
   interfaces: () => readonly InterfaceAddress[];
   engine: Engine;
-  /** Engine that serves managers' requests about the containers of tasks. They are refused by default. */
+  /** The engine that serves managers' requests about task containers. Without it, such requests are rejected. */
   engineAddr?: string | undefined;
   /** Socket of the Docker API on this host. */
   dockerSocket?: string | undefined;
   /** Where this host serves that API over the network as a manager. */
   apiAt?: HostPort | undefined;
-  /** Where browsers reach this host's page. */
+  /** Where browsers reach this host's web UI. */
   pageAt?: HostPort | undefined;
-  /** The daemon's ports, besides that of the cluster. */
+  /** The daemon's listeners, besides the cluster port. */
   listeners?: readonly OwnListener[];
   /** For the agent: folder in memory for the files of tasks, and what tasks may do here (model/service/opt-ins.ts). */
   tasksDir: string;
   allowed: readonly string[];
-  /** Folder in memory for the files of the proxy. Undefined: the node serves no routes. */
+  /** Folder in memory for the files of the reverse proxy. Undefined: the node serves no routes. */
   proxyDir?: string | undefined;
   commands: Commands;
   shortcomings?: FindShortcomings | undefined;
-  /** Those that the agent does not collect itself. */
+  /** The daemon's faults (problems that raise an alert), which the agent reports along with its own. */
   faults?: Faults | undefined;
   meter?: Meter | undefined;
   clock: Clock;
@@ -42,10 +42,10 @@ export interface MemberDependencies {
   log: Log;
   /** Free bytes of the disk that a folder is on. Default: lib/disk.ts. */
   freeBytes?: ((folder: string) => number) | undefined;
-  /** Called when the manager cannot continue. The process should end. */
+  /** Called when the manager cannot continue. The process should exit. */
   onFatal: (error: unknown) => void;
   /** Called with the manager as soon as it runs, and with undefined before it closes. */
   onManager: (manager: Manager | undefined) => void;
-  /** Called when `remote` begins to work, at first or through another manager. */
+  /** Called when reads through another node's manager begin to work, initially or after a change of manager. */
   onRemoteReads: () => void;
 }

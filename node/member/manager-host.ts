@@ -1,8 +1,8 @@
 /**
- * Opens and closes the manager of this node, while the agent and its containers keep running.
+ * Opens and closes this node's manager, while the agent and its containers keep running.
  *
- * Owns: the manager, the keys of its files, and the removal of a raft log that is too old.
- * Never: decides when a manager runs, except for the founder's; membership/role-reconciler.ts does.
+ * Owns: the manager, the encryption keys of its files, and the removal of a stale raft log.
+ * Never: decides when a manager runs, except when a cluster is founded; membership/role-reconciler.ts does.
  */
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
@@ -27,11 +27,11 @@ import { filesetsFolder, raftFolder, removeLog, wipeRaft } from '../state/direct
 import type { NodeFile } from '../state/node-file.js';
 import type { MemberDependencies } from './dependencies.js';
 
-/** What a member may bring along for its manager. */
+/** What `swarm init` or a resumed membership passes in for the manager. */
 export interface ManagerOrigin {
-  /** The first content of a cluster that is being founded. Its manager opens at the start. */
+  /** The initial objects of a new cluster. If set, the manager opens at the start. */
   seed?: readonly StoreChange[];
-  /** Keys of a manager's files, if there are any. */
+  /** The encryption keys of a manager's files, if they exist. */
   keys?: KeyFile | undefined;
 }
 
@@ -53,7 +53,7 @@ export class ManagerHost implements Part {
   readonly #cancelled = new AbortController();
   #keys: KeyFile | undefined;
   #manager: Manager | undefined;
-  /** The log here has lost entries that a leader, and so a majority, has. */
+  /** The local log has lost entries that a leader, and therefore a majority, has. */
   #isLogOld = false;
 
   constructor(options: Options) {
@@ -81,7 +81,7 @@ export class ManagerHost implements Part {
     const { seed } = this.#options;
     if (seed) await this.#open({ kind: 'found', seed });
   }
-  /** Ends the wait of a manager for its admission to the group, now and in future. */
+  /** Aborts the manager's wait to be admitted to the raft group, now and in future. */
   cancelAdmission(): void {
     this.#cancelled.abort();
   }
@@ -89,7 +89,7 @@ export class ManagerHost implements Part {
     return this.close();
   }
 
-  /** The manager continues with its log, or joins the raft group if it has none. */
+  /** The manager resumes from its log, or joins the raft group if it has none. */
   open(): Promise<void> {
     return this.#open({ kind: 'resume', via: () => this.#others() });
   }
@@ -99,7 +99,7 @@ export class ManagerHost implements Part {
     await this.#manager.close();
     this.#manager = undefined;
   }
-  /** Removes the files of a closed manager. Its keys must no longer seal the identity. */
+  /** Removes the files of a closed manager. Its keys must no longer encrypt the node's private key. */
   wipe(): Promise<void> {
     this.#keys = undefined;
     return wipeRaft(this.#options.stateDir);
@@ -151,7 +151,9 @@ export class ManagerHost implements Part {
     this.#options.onManager(this.#manager);
   }
 
-  /** Agent and containers continue without space on the disk, or files to open. A manager cannot: it opens again. */
+  /**
+   * The agent and containers survive a full disk or a lack of file descriptors. The manager does not, and is reopened.
+   */
   #failed(error: unknown): void {
     const { onFatal, onHalted } = this.#options;
     if (hasCode(error, 'RAFT_LOG_OLD')) this.#isLogOld = true;
@@ -160,7 +162,7 @@ export class ManagerHost implements Part {
     onHalted();
   }
 
-  /** A manager that is closed cannot shrink its cache, which may hold the room that it waits for. */
+  /** A closed manager cannot shrink its cache of image layers, which may occupy the very space that it waits for. */
   #ranOut(): void {
     const { stateDir, room, log } = this.#options;
     room.ranOut();
@@ -178,8 +180,8 @@ export class ManagerHost implements Part {
   }
 
   /**
-   * Throws unless a leader answers. It answers only if a majority without this manager confirms it. Until then, the log
-   * here may be all that is left of the swarm.
+   * Throws unless a leader responds, which it does only if a majority without this manager confirms its leadership.
+   * Until then, the local log may be all that is left of the swarm.
    */
   async #assertMajority(): Promise<void> {
     const { identity, file, clock, random } = this.#options;
@@ -190,7 +192,7 @@ export class ManagerHost implements Part {
     try {
       await admission.ask({ empty: false });
     } catch (error) {
-      if (!hasCode(error, 'MANAGER_EXPELLED')) throw error; // a majority has confirmed that
+      if (!hasCode(error, 'MANAGER_EXPELLED')) throw error; // an expulsion also proves a majority
     }
   }
 

@@ -1,4 +1,4 @@
-/** Carries out the steps of a change of role (membership/role-reconciler.ts) on the parts of a member. */
+/** Implements the steps of a promotion or demotion for the RoleReconciler (membership/role-reconciler.ts). */
 import type { LiveIdentity } from '../../proto/rpc/identity.js';
 import { addressForManager } from '../address/interfaces.js';
 import type { Renewal } from '../identity/renewal.js';
@@ -26,11 +26,11 @@ export function roleActs({ identity, identities, renewal, file, manager, copy }:
       running: manager.current !== undefined,
     }),
     renew: async () => (await renewal.now()).role,
-    // A new manager that joined without an address for others gets one. Throws ADVERTISE_MISSING.
+    // Picks an advertise address for a new manager that joined without one. Throws ADVERTISE_MISSING.
     record: async (role) => {
       const { advertiseAddr, listenAddr, managers } = file.state;
       const addr = advertiseAddr || role === 'worker' ? advertiseAddr : await addressForManager(listenAddr, managers);
-      if (role === 'worker') await identities.sealWith(undefined); // before its keys are removed with the raft folder
+      if (role === 'worker') await identities.sealWith(undefined); // before `wipe` removes the encryption keys
       await file.updateRole(role, addr);
     },
     open: () => copy.openManager(),

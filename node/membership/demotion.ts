@@ -5,7 +5,7 @@ import { Control } from '../../proto/load.js';
 import { connect, unary } from '../../proto/rpc/client.js';
 import type { LiveIdentity } from '../../proto/rpc/identity.js';
 
-/** Another write to the node, such as its state, may come between reading and writing, but not many times in a row. */
+/** Retries on a version conflict: a status write may come between our read and write, but not many times in a row. */
 const TRIES = 5;
 
 interface DemotionRequest {
@@ -13,13 +13,13 @@ interface DemotionRequest {
   identity: LiveIdentity;
   /** Managers to call, host:port. */
   addrs: readonly string[];
-  /** Limit for each answer of a manager. */
+  /** Timeout of each call. */
   timeout: Millis;
 }
 
 /**
- * Demotes this manager to a worker, even if too few managers remain: it leaves in any case. Calls all managers at once,
- * because each dead one would cost a timeout. Throws the error that a manager answered with, else why the last one
+ * Demotes this manager to a worker, even if too few managers remain: the node is leaving anyway. Calls all managers at
+ * once, because each dead one would cost a timeout. Throws the error that a manager returned, or else why the last one
  * could not be reached.
  */
 export async function requestDemotion({ identity, addrs, timeout }: DemotionRequest): Promise<void> {

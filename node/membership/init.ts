@@ -1,4 +1,4 @@
-/** `swarm init`: founds a cluster. node.json is written last. */
+/** `swarm init`: creates a cluster. node.json is written last, and commits the membership. */
 import { X509Certificate } from 'node:crypto';
 import { isIPv6 } from 'node:net';
 import { HostSubnets } from '../../agent/network/host-subnets.js';
@@ -37,7 +37,7 @@ export async function initSwarm(membership: Membership, request: InitRequest): P
   membership.assertInactive();
   const { member, cluster } = await foundCluster(membership.dependencies, request);
   membership.adopt(member);
-  await member.isConnected(INIT_WAIT_MS); // the cluster exists, with or without an engine on this host
+  await member.isConnected(INIT_WAIT_MS); // a timeout is no error: the cluster exists even without an engine
   const { worker_join_token, manager_join_token } = cluster.root_ca;
   return {
     node_id: member.identity.current.nodeId,

@@ -1,4 +1,6 @@
-/** `swarm join`: makes this host a node of an existing cluster. node.json is written last. */
+/**
+ * `swarm join`: makes this host a node of an existing cluster. node.json is written last, and commits the membership.
+ */
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
 import type { JoinRequest } from '../../proto/gen/swarm/v1/JoinRequest.js';
 import type { JoinResponseInput } from '../../proto/gen/swarm/v1/JoinResponse.js';
@@ -20,7 +22,7 @@ import { nodeState } from './new-state.js';
 const JOIN_WAIT_MS = 20_000;
 
 /**
- * Throws ALREADY_IN_SWARM, errors of the request, the manager's refusal of the token, and JOIN_PENDING or
+ * Throws ALREADY_IN_SWARM, errors of the request, the manager's rejection of the token, and JOIN_PENDING or
  * MANAGER_PENDING if the join continues in the background.
  */
 export async function joinSwarm(membership: Membership, request: JoinRequest): Promise<JoinResponseInput> {
@@ -60,7 +62,7 @@ async function joinCluster(dependencies: MemberDependencies, request: JoinReques
  * Handles `swarm join` on a node that is already a member. If the token is for the same cluster, the node learns the
  * address of another manager. This reconnects a node whose managers have all changed their addresses. Throws
  * TOKEN_FORMAT, ALREADY_IN_SWARM if the token is for another cluster, and UNREACHABLE if no manager of this cluster
- * answers at the address. The manager must prove itself with a certificate.
+ * responds at the address with a valid certificate.
  */
 async function learnManager(member: Member, request: JoinRequest): Promise<void> {
   const remoteAddr = remoteAddress(request);
@@ -88,8 +90,8 @@ function remoteAddress({ remote_addr }: JoinRequest): string {
 }
 
 /**
- * Returns "" for a node with several addresses and no route to its managers. It can still be a worker, and needs an
- * address only when it is promoted.
+ * Returns the address to advertise, or "" for a node with several addresses and no route to its managers. Such a node
+ * can still be a worker, and needs an address only when it is promoted.
  */
 async function joinAddress(
   remoteAddr: string,

@@ -31,17 +31,17 @@ export async function leaveSwarm(membership: Membership, { force }: LeaveRequest
   }
   if (!member) throw swarmError('NOT_IN_SWARM', {});
   if (!force && !member.isCopy) assertMayLeave(member);
-  // a node cannot leave without an engine: a manager that stays must not become a worker
+  // Fail early if the engine is down. Leaving needs it, and a manager that then stays must not have been demoted.
   await dependencies.engine.info();
   const { nodeId } = member.identity.current;
   const isLast = member.state.role === 'manager' && !isOneOfSeveral(member);
-  // the tasks of the original do not need the data of its copy
+  // A clone (a machine with a copied state directory) holds no data that the original node's tasks need.
   const warnings = member.isCopy ? [] : await dataWarnings(dependencies, nodeId, isLast);
-  // the others count on the original machine, not on its copy
+  // The raft group counts on the original machine, not on its clone.
   const isCounted = isOneOfSeveral(member) && !member.isCopy;
   const why = isCounted ? await member.stepDown(STEP_DOWN_MS) : undefined;
   const networks = await member.leave().catch(async (error: unknown) => {
-    await membership.restart(member); // it is still a member, and would be one without an agent
+    await membership.restart(member); // the node is still a member, and needs its agent back
     throw error;
   });
   membership.dismiss();
@@ -49,7 +49,9 @@ export async function leaveSwarm(membership: Membership, { force }: LeaveRequest
   return { notice: whatStays({ networks, ...(why !== undefined && { countedOn: { nodeId, why } }) }), warnings };
 }
 
-/** Call it before the containers are removed. A node leaves also if it cannot tell what it has. */
+/**
+ * Warns about data that stays on this host. Call this before the containers are removed. A failure only adds a warning.
+ */
 async function dataWarnings(host: MemberDependencies, nodeId: string | undefined, isLast: boolean): Promise<string[]> {
   if (host.engineAddr === undefined) return [];
   try {
@@ -62,7 +64,7 @@ async function dataWarnings(host: MemberDependencies, nodeId: string | undefined
 
 /**
  * `swarm leave --force` on a host whose membership is locked or damaged. Removes its containers, their files and
- * networks, and then its state. It cannot inform the other managers. Returns texts about what remains. Throws the
+ * networks, and then its state. It cannot inform the other managers. Returns notices about what remains. Throws the
  * errors of removeAllContainers, and SECRETS_UNAVAILABLE.
  */
 async function leaveBlocked(host: MemberDependencies, blocked: SwarmError): Promise<LeaveResponseInput> {
@@ -90,7 +92,7 @@ async function leaveBlocked(host: MemberDependencies, blocked: SwarmError): Prom
   return { notice: whatStays(left), warnings };
 }
 
-/** Returns undefined if the data is damaged or has another version. */
+/** Returns undefined if the file is damaged or has an unknown format. */
 async function unlessDamaged<T>(reading: Promise<T>): Promise<T | undefined> {
   try {
     return await reading;
@@ -100,7 +102,7 @@ async function unlessDamaged<T>(reading: Promise<T>): Promise<T | undefined> {
   }
 }
 
-/** Whether this is one of several managers, so that the others count on it. */
+/** Whether this is one of several managers, and so counts toward their quorum. */
 function isOneOfSeveral({ manager, state }: Member): boolean {
   return manager ? manager.standing.managers > 1 : state.role === 'manager';
 }
@@ -120,7 +122,7 @@ interface Left {
   networks?: string;
   /** Ids of the containers, if the node no longer knows its own id. */
   containers?: string[];
-  /** Set if other managers still count on this one, with the reason. */
+  /** Set if the other managers still count this one as a member, with the reason. */
   countedOn?: { nodeId: string; why: string };
 }
 

@@ -1,7 +1,8 @@
 /**
- * This host's membership: none, one that is blocked, or one running Member. The commands in this folder change it.
+ * This host's membership in a swarm. There is either none, or a blocked one (locked or damaged), or a running
+ * SwarmMember, which holds the agent and the manager. The commands in this folder change the membership.
  *
- * Owns: the Member, and resuming it from the state directory.
+ * Owns: the SwarmMember, and resuming it from the state directory.
  * Never: runs two changes at the same time.
  */
 import type { StopReason } from '../../agent/agent.js';
@@ -23,7 +24,7 @@ export interface MembershipWatcher {
 }
 
 export class Membership implements Part {
-  /** What a new Member needs. */
+  /** What a new SwarmMember needs. */
   readonly dependencies: MemberDependencies;
   readonly #watchers: MembershipWatcher[] = [];
   #member: Member | undefined;
@@ -60,7 +61,7 @@ export class Membership implements Part {
     return this.#changing !== undefined;
   }
 
-  /** Returns this host's manager. Throws `whyNoManager`. */
+  /** Returns this host's manager. Throws the error of `createNoManagerError` if none is running. */
   manager(): Manager {
     const manager = this.#member?.manager;
     if (!manager) throw this.whyNoManager();
@@ -82,7 +83,7 @@ export class Membership implements Part {
     if (this.#member) throw swarmError('ALREADY_IN_SWARM', {});
   }
 
-  /** Runs a change of the membership, which may use the methods below. Throws MEMBERSHIP_BUSY during another. */
+  /** Runs a change of the membership, which may use the methods below. Throws MEMBERSHIP_BUSY if another is running. */
   async change<T>(what: string, run: () => Promise<T>): Promise<T> {
     if (this.#changing) throw swarmError('MEMBERSHIP_BUSY', { what: this.#changing });
     this.#changing = what;
@@ -107,7 +108,10 @@ export class Membership implements Part {
     this.#blocked = undefined;
   }
 
-  /** Throws SWARM_LOCKED, UNLOCK_KEY_WRONG, STATE_FORMAT, NODE_DAMAGED, and STATE_DAMAGED of the agent's state. */
+  /**
+   * Starts the member that is stored in the state directory, if any. Throws SWARM_LOCKED, UNLOCK_KEY_WRONG,
+   * STATE_FORMAT, NODE_DAMAGED, and STATE_DAMAGED for the agent's state.
+   */
   async resume(unlockKey?: Uint8Array): Promise<void> {
     const { dependencies } = this;
     const opened = await openMembership(dependencies, unlockKey);
@@ -138,7 +142,10 @@ export class Membership implements Part {
     }
   }
 
-  /** Resumes what a change left on disk, or ends the process: on an inactive host, `swarm init` could delete it. */
+  /**
+   * Resumes what a change has left on disk, or exits the process: on an inactive host, `swarm init` could delete that
+   * state.
+   */
   async resumeOrExit(unlockKey: Uint8Array | undefined): Promise<void> {
     try {
       await this.resume(unlockKey);
@@ -148,7 +155,7 @@ export class Membership implements Part {
     }
   }
 
-  /** Stops the rest of the member, and resumes it from what is stored. Containers keep running. */
+  /** Stops whatever still runs of the member, and resumes it from the state directory. Containers keep running. */
   async restart(member: Member, reason?: StopReason): Promise<void> {
     const { unlockKey } = member.keys ?? {};
     await member.stop(reason);

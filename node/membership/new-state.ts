@@ -5,7 +5,7 @@ import type { NodeState } from '../state/directory.js';
 
 type Addresses = Pick<InitRequest, 'listen_addr' | 'data_path_addr' | 'data_path_port'>;
 
-/** The first node.json of a new membership. */
+/** Returns the initial content of node.json for a new membership. */
 export function nodeState(
   role: NodeState['role'],
   request: Addresses,

@@ -1,11 +1,11 @@
 /**
  * Rebuilds the state directory after managers are lost: from the state of this manager alone, or from a backup. Both
- * work on a directory that nothing uses, and leave a member there, which recover.ts then resumes.
+ * need a directory that is not in use, and leave a stored membership in it, which recover.ts then resumes.
  *
- * A crash during `rebuildAlone` leaves the raft log either as it was or rebuilt. node.json is written after the log,
- * with the new address if there is one. If the crash comes in between, the log is complete and the address is the old
- * one. Running the same command again sets it. `restoreCluster` writes node.json last, like every way into a cluster
- * (node/state/directory.ts). What a crash leaves before that is removed by the next attempt.
+ * A crash during `rebuildAsSoleManager` leaves the raft log either as it was or rebuilt. node.json is written after the
+ * log, with the new address if there is one. If the crash comes in between, the log is complete and the address is the
+ * old one. Running the same command again updates the address. `restoreCluster` writes node.json last, like `init` and
+ * `join` (node/state/directory.ts). What a crash leaves before that is removed by the next attempt.
  */
 import type { Engine } from '../../agent/engine/engine.js';
 import { NODE_LABEL } from '../../engine/labels.js';
@@ -45,8 +45,8 @@ export interface RecoveryDependencies {
 }
 
 /**
- * Returns the node.json of a manager that continues alone, with the requested addresses, else its present ones. Throws
- * RECOVERY_ON_WORKER, and errors of the addresses.
+ * Returns the node.json of a manager that continues alone, with the requested addresses, or else its current ones.
+ * Throws RECOVERY_ON_WORKER, and errors for invalid addresses.
  */
 export function aloneState(
   state: NodeState,
@@ -68,14 +68,14 @@ export function aloneState(
     advertiseInterface: interfaceOf(advertiseAddr, interfaces),
     dataPathAddr: data_path_addr || state.dataPathAddr,
     dataPathPort: data_path_port || state.dataPathPort,
-    isCopy: false, // this machine is the node from now on
-    managers: [advertiseAddr], // the others may still be managers of the old group, so this node must not call them
+    isCopy: false, // this machine now is the node, even if it was a clone
+    managers: [advertiseAddr], // the others may still be in the old raft group, and must not be called
   };
 }
 
 /**
  * Returns a node.json for a manager that has lost only that file. The request must contain the addresses, as for
- * `init`. Throws errors of the addresses.
+ * `init`. Throws for invalid addresses.
  */
 export function rebuiltState(request: InitRequest, interfaces: readonly InterfaceAddress[]): NodeState {
   const listen = listenAddress(request.listen_addr, interfaces);
@@ -84,7 +84,10 @@ export function rebuiltState(request: InitRequest, interfaces: readonly Interfac
   return nodeState('manager', request, listen, advertiseAddr, [advertiseAddr]);
 }
 
-/** `swarm init --force-new-cluster`. `former`: the other managers. Throws RECOVERY_NO_STATE, RAFT_STORAGE_CORRUPT. */
+/**
+ * `swarm init --force-new-cluster`. `former`: the previous other managers. Throws RECOVERY_NO_STATE,
+ * RAFT_STORAGE_CORRUPT.
+ */
 export async function rebuildAlone(
   { stateDir, clock, random, log }: RecoveryDependencies,
   { state, identity, keys }: { state: NodeState; identity: Identity; keys: ManagerKeys },
@@ -98,9 +101,9 @@ export async function rebuildAlone(
 }
 
 /**
- * `swarm restore`. Before it changes anything, it throws errors of the file (BACKUP_FOREIGN, BACKUP_FORMAT,
- * BACKUP_DAMAGED, BACKUP_SEALED), of the unlock key and of the addresses. `makeRoom` moves damaged state away and
- * returns its new folder.
+ * `swarm restore`. Validates the file (BACKUP_FOREIGN, BACKUP_FORMAT, BACKUP_DAMAGED, BACKUP_SEALED), the unlock key
+ * and the addresses before it changes anything. `setDamagedStateAside` returns the folder to which it has moved that
+ * state.
  */
 export async function restoreCluster(
   { stateDir, engine, clock, random, log }: RecoveryDependencies,

@@ -20,7 +20,7 @@ import { INIT_WAIT_MS } from './init.js';
 import type { Membership } from './membership.js';
 import { aloneState, rebuildAlone, rebuiltState, restoreCluster } from './rebuild-state.js';
 
-/** `swarm init --force-new-cluster`. The member is resumed afterwards, also if the recovery failed. */
+/** `swarm init --force-new-cluster`. The member is resumed afterwards, even if the recovery failed. */
 export async function continueAlone(membership: Membership, request: InitRequest): Promise<InitResponseInput> {
   await replaceLostNodeFile(membership, request);
   membership.assertNotBlocked();
@@ -77,7 +77,7 @@ export async function restoreSwarm(
   }
 }
 
-/** The recovery is complete by now, so a failure here must not make it fail. */
+/** Never throws: the recovery is complete by now, and must not fail because of its warnings. */
 async function volumeWarnings(membership: Membership): Promise<string[]> {
   try {
     const call = { caller: { kind: 'local' as const }, signal: new AbortController().signal };
@@ -87,7 +87,7 @@ async function volumeWarnings(membership: Membership): Promise<string[]> {
   }
 }
 
-/** Gives a manager that has lost only its node.json a new one, and resumes it. */
+/** Recreates node.json for a manager that has lost only that file, and resumes the manager. */
 async function replaceLostNodeFile(membership: Membership, request: InitRequest): Promise<void> {
   const { stateDir, interfaces } = membership.dependencies;
   if (!membership.blocked || !isBereft(stateDir) || !existsSync(raftFolder(stateDir))) return;

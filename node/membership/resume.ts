@@ -1,7 +1,7 @@
 /**
- * Opens the membership on the disk, and handles the reasons why this host cannot resume it. A manager of a cluster with
- * autolock needs the unlock key, and a damaged file must be repaired. Until then, neither manager nor agent runs.
- * Containers keep running.
+ * Loads the membership from the state directory, and reports why it cannot be resumed: a manager with autolock needs
+ * the unlock key, and a damaged file must be repaired. Until then, neither manager nor agent runs. Containers keep
+ * running.
  */
 import { join } from 'node:path';
 import { SwarmError, swarmError } from '../../lib/errors.js';
@@ -20,7 +20,7 @@ export interface StoredMembership {
   keys: KeyFile | undefined;
 }
 
-/** Whether `openMembership` found a membership that cannot be resumed yet. */
+/** Whether this error of `loadMembership` means that a membership exists, but cannot be resumed yet. */
 export function isBlocked(error: unknown): error is SwarmError {
   return error instanceof SwarmError && ['SWARM_LOCKED', 'STATE_FORMAT', 'NODE_DAMAGED'].includes(error.code);
 }
@@ -58,7 +58,7 @@ async function openIdentity(
   { role }: NodeState,
   unlockKey: Uint8Array | undefined,
 ): Promise<Pick<StoredMembership, 'identity' | 'keys'>> {
-  // On a worker, a key file is left over from an earlier term as a manager. It seals nothing that is still needed.
+  // On a worker, a key file is left over from its time as a manager, and encrypts nothing that is still needed.
   const needed = role === 'manager' || (await isIdentitySealed(stateDir));
   if (!needed) await dropKeys(stateDir, log);
   const keys = needed ? await KeyFile.load(stateDir, unlockKey) : undefined;

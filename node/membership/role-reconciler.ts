@@ -1,12 +1,12 @@
 /**
- * Gives this node the role in its certificate: worker or manager.
+ * Promotes or demotes this node, until it runs in the role that its certificate states: worker or manager.
  *
- * Owns: the order of the steps, which role.ts decides. They run one at a time, and each is retried with backoff until
- * it succeeds.
- * Watches: the role that the managers want for this node, the certificate, reports that the raft group has removed this
+ * Owns: running the steps that role.ts decides. They run one at a time, and each is retried with backoff until it
+ * succeeds.
+ * Watches: the desired role that the managers send, the certificate, and reports that the raft group has removed this
  * manager.
- * Writes: through its `RoleActs`: the certificate, node.json, the raft folder; opens and closes the manager.
- * Never: touches the agent or its containers; gives up.
+ * Writes: through its `RoleActions`: the certificate, node.json and the raft folder. Opens and closes the manager.
+ * Never: touches the agent or its containers, or gives up.
  */
 import { retried, type Faults } from '../../agent/faults.js';
 import { assertNever } from '../../lib/assert.js';
@@ -19,17 +19,20 @@ import type { Random } from '../../lib/random.js';
 import type { NodeRole } from '../../proto/types.js';
 import { nextStep, type RoleFacts, type RoleStep } from './role.js';
 
-/** The first wait is short: the manager that was asked may be milliseconds behind the one that announced the role. */
+/** The first delay is short: the manager that we call may be milliseconds behind the one that announced the role. */
 const RETRY = { first: 200, most: 15_000 };
 
-/** What the reconciler uses for its steps. All but `facts` may fail, and are then repeated. */
+/** The operations behind the reconciler's steps. All but `getState` may fail, and are then retried. */
 export interface RoleActs {
   facts(): Pick<RoleFacts, 'certified' | 'recorded' | 'hasLog'> & { running: boolean };
   /** Requests a new certificate and returns its role. */
   renew(): Promise<NodeRole>;
+  /** Writes the role to node.json. */
   record(role: NodeRole): Promise<void>;
+  /** Starts the manager. */
   open(): Promise<void>;
   close(): Promise<void>;
+  /** Removes the raft log and its keys. */
   wipe(): Promise<void>;
 }
 
@@ -69,7 +72,7 @@ export class RoleReconciler {
     this.#notify();
   }
 
-  /** Called when a manager has sent the wanted role of this node. */
+  /** Called when a manager has sent the desired role of this node. */
   told(role: NodeRole): void {
     if (role === this.#told) return;
     this.#told = role;
@@ -85,13 +88,16 @@ export class RoleReconciler {
     this.#halted = true;
     this.changed();
   }
-  /** Called when a result of `acts.facts` may have changed. A failed step is then retried at once. */
+  /** Called when the result of `actions.getState` may have changed. A failed step is then retried at once. */
   changed(): void {
     this.#backoff.reset();
     this.#worker.wake();
   }
 
-  /** Called when there is a new certificate. If it does not settle the role, the next request waits for the backoff. */
+  /**
+   * Called when there is a new certificate. If its role is still not the desired one, the next request waits for the
+   * backoff.
+   */
   certified(): void {
     if (this.step !== 'renew') this.changed();
   }
@@ -119,7 +125,8 @@ export class RoleReconciler {
   #facts(): RoleFacts {
     const { running, ...facts } = this.#options.acts.facts();
     const state = running ? (this.#halted ? 'halted' : 'running') : 'none';
-    // The old log of an expelled manager must go, even if the manager was closed before that failed.
+    // The old log of an expelled manager must be removed, even if an earlier attempt has closed the manager and then
+    // failed.
     const manager = this.#expelled ? 'expelled' : state;
     return { ...facts, manager, told: this.#told, doubted: this.#doubted };
   }
@@ -132,7 +139,7 @@ export class RoleReconciler {
     return 'idle';
   }
 
-  /** Takes the step, and returns whether it succeeded. */
+  /** Runs the step, and returns whether it succeeded. */
   async #done(step: Exclude<RoleStep, 'rest'>): Promise<boolean> {
     try {
       await this.#take(step);
@@ -173,7 +180,7 @@ export class RoleReconciler {
       case 'retire':
         if (this.#expelled) {
           this.#doubted = true;
-          this.#told = undefined; // it was sent before the group removed this manager
+          this.#told = undefined; // stale: sent before the group removed this manager
         }
         await acts.close();
         await acts.record('worker');

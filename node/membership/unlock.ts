@@ -4,7 +4,7 @@ import type { UnlockRequest } from '../../proto/gen/swarm/v1/UnlockRequest.js';
 import { parseUnlockKey } from '../../proto/unlock-key.js';
 import type { Membership } from './membership.js';
 
-/** Throws SWARM_NOT_LOCKED, NOT_IN_SWARM, UNLOCK_KEY_FORMAT, UNLOCK_KEY_WRONG, and then changes nothing. */
+/** Throws SWARM_NOT_LOCKED, NOT_IN_SWARM, UNLOCK_KEY_FORMAT or UNLOCK_KEY_WRONG, without changing anything. */
 export async function unlockSwarm(membership: Membership, request: UnlockRequest): Promise<void> {
   const { member, blocked } = membership;
   if (member) throw swarmError('SWARM_NOT_LOCKED', {});

@@ -1,4 +1,4 @@
-/** All metrics of a daemon. */
+/** Collects all metrics of a daemon, in the text format of Prometheus. */
 import { getHeapStatistics } from 'node:v8';
 import { measuredPrinters } from '../../agent/usage/metrics.js';
 import type { Cancel, Clock, Millis } from '../../lib/clock.js';
@@ -25,7 +25,8 @@ export const DAEMON_METRICS: Reading<Daemon>[] = [
     only(member?.manager !== undefined),
   ),
   gauge('swarm_build_info', ['version'], 'The version of swarmd', ({ version }) => [[{ version }, 1]]),
-  // The library's own set has names that promtool refuses, and a monitor that cannot be stopped.
+  // Defined here, since the library's default metrics have names that promtool rejects, and a monitor that cannot be
+  // stopped.
   counter('process_cpu_seconds_total', [], 'CPU time of swarmd', () => {
     const { user, system } = process.cpuUsage();
     return only((user + system) / 1e6);
@@ -43,7 +44,7 @@ export const LOOP_DELAY = histogram(
   [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5],
 );
 
-/** The kernel tells it in a file, which a process at its limit of open files cannot read. */
+/** The value comes from a file in /proc, which a process that is out of file descriptors cannot read. */
 function residentMemory(): number | undefined {
   try {
     return process.memoryUsage.rss();
@@ -66,7 +67,7 @@ export class Exporter {
     this.#cancel = this.#measureDelay();
   }
 
-  /** Undefined: no manager runs here any more. */
+  /** Call this when a manager starts here, and with undefined when it stops. */
   follow(probe: Probe | undefined): void {
     this.#manager?.close();
     this.#manager = probe && new ManagerMetrics(probe, this.#clock);

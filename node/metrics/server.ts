@@ -1,4 +1,4 @@
-/** Serves this node's metrics over HTTP, without authentication. They contain ids, figures and names. */
+/** Serves this node's metrics over HTTP, without authentication. They contain ids, numbers and names. */
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { inOrder, limitPipelining } from '../../engine/http/pipelining.js';
 import type { Cancel, Clock, Millis } from '../../lib/clock.js';
@@ -27,11 +27,11 @@ export class MetricsServer {
     limitPipelining(limits.pipelined_requests_max),
     inOrder((request, response) => this.#answer(request, response)),
   );
-  /** None is admitted: anyone may ask, and could keep a place by not reading the answer. */
+  /** No connection counts as authenticated: anyone may connect, and could hold a slot by not reading the response. */
   readonly #connections = new Connections(this.#server, { pending: connectionsMax('metrics'), admitted: 0 });
   #cancel: Cancel = () => undefined;
   #complaint = '';
-  /** Requests that arrive meanwhile share it, so that many of them cost no more than one. */
+  /** The scrape in progress. Concurrent requests share it, so that many cost no more than one. */
   #scrape: Promise<string> | undefined;
 
   /** Listens as soon as the address is free. The node works without metrics. */

@@ -1,4 +1,4 @@
-/** Where the certificate of `swarmd --ui` comes from. */
+/** The sources of the TLS certificate for `swarmd --ui`: files that the user provides, or the swarm's own CA. */
 import { readFile } from 'node:fs/promises';
 import { DAY, isWithinLast, type Clock, type Millis } from '../../lib/clock.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
@@ -14,14 +14,17 @@ const RENEW_EVERY: Millis = 7 * DAY;
 /** Calls `use` if there is a new certificate. If that throws, the next call offers it again. Throws PAGE_CERTIFICATE. */
 export type Renewal = (names: readonly string[], use: (pair: KeyPair) => void) => Promise<void>;
 
-/** Whoever renews them may replace one file before the other. Such a pair is refused, and the old one stays. */
+/**
+ * Whoever renews the files may replace one before the other. Such a mismatched pair is rejected, and the old pair
+ * stays.
+ */
 export function certificateFiles(paths: KeyPair): Renewal {
   let used: KeyPair | undefined;
   return async (_, use) => {
     try {
       const pair = { cert: await readFile(paths.cert, 'utf8'), key: await readFile(paths.key, 'utf8') };
       if (pair.cert === used?.cert && pair.key === used.key) return;
-      if (pair.cert === '' || pair.key === '') throw new Error('a file is empty'); // TLS would take that for none
+      if (pair.cert === '' || pair.key === '') throw new Error('a file is empty'); // TLS would ignore it
       use(pair);
       used = pair;
     } catch (error) {
@@ -31,7 +34,7 @@ export function certificateFiles(paths: KeyPair): Renewal {
   };
 }
 
-/** A host that has lost its manager keeps its certificate, so that browsers can read why there is no page. */
+/** A host that has lost its manager keeps its certificate, so that browsers can read why the web UI is unavailable. */
 export function swarmCertificate(
   source: () => Pick<PageCertificates, 'issuer' | 'issue'> | undefined,
   surroundings: { clock: Clock; random: Random },

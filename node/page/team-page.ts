@@ -1,6 +1,7 @@
 /**
- * `swarmd --ui`: the page on a port of this host, from its own manager. Without a manager, the port says why there is no
- * page. If the port or the certificate fails, the node runs without the page, and keeps trying.
+ * `swarmd --ui`: serves the web UI to a team on a port of this host, backed by the host's own manager. Without a
+ * manager, the port responds with the reason. If the port or the certificate fails, the node runs without the web UI,
+ * and keeps retrying.
  */
 import { once } from 'node:events';
 import { hostname } from 'node:os';
@@ -26,7 +27,7 @@ const LOOK_EVERY: Millis = 5_000;
 
 export interface TeamPageOptions extends Pick<DaemonOptions, 'socketPath' | 'version' | 'clock' | 'random' | 'log'> {
   settings: PageSettings;
-  /** Returns the names and addresses of this host at present, the most reliable first. */
+  /** Returns the current names and addresses of this host, the most reliable first. */
   names: () => readonly string[];
   whyNoManager: () => SwarmError;
   /** Called after each attempt to listen, with its error or "". */
@@ -37,7 +38,7 @@ export class TeamPage {
   readonly #options: TeamPageOptions;
   readonly #files: Files;
   readonly #front: Front;
-  /** Undefined behind a proxy. */
+  /** Undefined if a proxy in front terminates TLS. */
   readonly #renew: Renewal | undefined;
   #serving: { manager: Manager; page: PageServer } | undefined;
   #names: readonly string[] = [];
@@ -46,7 +47,7 @@ export class TeamPage {
   #complaint = '';
   #isClosed = false;
 
-  /** It listens after the first call of `follow`. */
+  /** The server starts listening after the first call of `setManager`. */
   static async create(options: TeamPageOptions): Promise<TeamPage> {
     return new TeamPage(options, await Files.load());
   }
@@ -90,7 +91,7 @@ export class TeamPage {
     throw swarmError('PAGE_UNAVAILABLE', { why: whyNoPage(this.#options.whyNoManager()) });
   }
 
-  /** One look runs at a time, so that an older certificate cannot replace a newer one. */
+  /** One refresh runs at a time, so that an older certificate cannot replace a newer one. */
   #lookSoon(): void {
     void this.#looking.run(async () => {
       this.#cancelLook?.();
@@ -100,6 +101,7 @@ export class TeamPage {
     });
   }
 
+  /** Updates the host's names and certificate, and starts listening if necessary. */
   async #look(): Promise<void> {
     const { settings, names, log } = this.#options;
     const { host, port } = settings.at;
@@ -123,7 +125,7 @@ export class TeamPage {
   }
 }
 
-/** Anybody may ask, so this tells no detail of the host. */
+/** The caller is not authenticated, so this reveals no details of the host. */
 function whyNoPage({ code }: SwarmError): string {
   if (code === 'SWARM_LOCKED') return 'its manager is locked. Run "swarm unlock" on it, or use another manager';
   if (code === 'NOT_A_MANAGER') return 'it is not a manager. Use one that is';

@@ -1,9 +1,9 @@
 /**
- * The small files that make a host a node: node.json, the keys, the certificate. Each has a second copy in the folder
- * `spare`. If a disk repair or a bad copy removes, empties or truncates one of them, the next start puts it back.
+ * Keeps a second copy, in the folder `spare`, of the small files that make a host a node: node.json, the keys and the
+ * certificates. If a disk repair or a bad copy removes, empties or truncates one of them, the next start restores it.
  *
- * The copy is written first. After a crash in between, the file is unchanged and counts. The next successful start
- * updates its copy.
+ * The copy is written first. After a crash between the two writes, the unchanged original wins, and the next successful
+ * start updates its copy.
  */
 import { existsSync } from 'node:fs';
 import { mkdir, open, readFile, rename, rm, stat } from 'node:fs/promises';
@@ -16,7 +16,7 @@ const FOLDER = 'spare';
 
 interface Kind {
   mode: number;
-  /** Whether the text is complete, as far as that shows without a key. */
+  /** Whether the text is complete, as far as can be checked without decrypting it. */
   isWhole: (text: string) => boolean;
 }
 
@@ -40,8 +40,8 @@ export async function writeWithCopy(stateDir: string, file: CopiedFile, text: st
 }
 
 /**
- * Removes the file and its copy. If only the copy returned after a power failure, the next start would restore the
- * file, and advise to check the disk.
+ * Removes the file and its copy. The copy's removal is synced first: if only the copy reappeared after a power failure,
+ * the next start would restore the file, and advise to check the disk.
  */
 export async function removeWithCopy(stateDir: string, file: CopiedFile): Promise<void> {
   const copyPath = copyOf(stateDir, file);
@@ -54,7 +54,7 @@ export async function removeWithCopy(stateDir: string, file: CopiedFile): Promis
 
 /**
  * Restores missing and damaged files from their copies, and corrects permissions and owner. Throws STATE_DAMAGED if the
- * disk accepts no writes, and FILE_UNREADABLE without the right to read.
+ * disk accepts no writes, and FILE_UNREADABLE without read permission.
  */
 export async function putBack(stateDir: string, log: Log): Promise<void> {
   for (const [file, { mode, isWhole }] of Object.entries(kinds) as [CopiedFile, Kind][]) {
@@ -76,8 +76,8 @@ export async function putBack(stateDir: string, log: Log): Promise<void> {
 }
 
 /**
- * Updates the copies. Call this only after the files have proved to fit together: a complete file may be older than its
- * copy, which is then the only good one.
+ * Updates the copies. Call this only after the files have proved to be consistent with each other: a complete file may
+ * be older than its copy, which is then the only good one.
  */
 export async function refreshCopies(stateDir: string, log: Log): Promise<void> {
   for (const file of Object.keys(kinds) as CopiedFile[]) {
@@ -114,7 +114,7 @@ async function writeFileDurably(path: string, content: string, mode = 0o600): Pr
   await syncFolder(dirname(path));
 }
 
-/** Makes it durable that files in this folder were created, renamed or removed. */
+/** Calls fsync on a folder, which makes the creation, renaming and removal of its files durable. */
 export async function syncFolder(path: string): Promise<void> {
   const folder = await open(path, 'r');
   try {
@@ -133,7 +133,7 @@ async function textOf(path: string): Promise<string | undefined> {
   try {
     return await readFile(path, 'utf8');
   } catch (error) {
-    // Missing permissions are no damage. The administrator must correct them.
+    // Missing permissions are not damage. The administrator must correct them.
     if ((error as NodeJS.ErrnoException).code === 'EACCES') throw fileError('FILE_UNREADABLE', path, error);
     return undefined; // the code that needs the file reports why it cannot be read
   }

@@ -1,11 +1,11 @@
 /**
- * The state directory: which cluster's data it has, and what may be deleted.
+ * The layout of the state directory, and the rules for what may be deleted from it.
  *
- * node.json says that this host is a member, and how. It is the commit point of `init`, `join` and `restore`: they
- * write it after everything else. Before they write anything, they create the file `unfinished` as a mark, and remove
- * it when node.json exists. `leave` renames node.json to `unfinished` before it removes anything. So whatever lies
- * beside the mark is useless, and the next attempt deletes it. Without the mark, nothing is ever deleted: a folder that
- * has lost its node.json, in a disk repair or a bad copy, may be all that is left of a cluster.
+ * node.json says that this host is a member of a swarm, and in which role. It is the commit point of `init`, `join` and
+ * `restore`: they write it after everything else. Before they write anything, they create the marker file `unfinished`,
+ * and remove it once node.json exists. `leave` renames node.json to `unfinished` before it removes anything. So
+ * whatever lies beside the marker is garbage, which the next attempt deletes. Without the marker, nothing is ever
+ * deleted: a folder that has lost its node.json, in a disk repair or a bad copy, may be all that is left of a cluster.
  */
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
@@ -29,7 +29,10 @@ export interface NodeState {
   dataPathPort: number;
   /** host:port of every known manager, best first */
   managers: string[];
-  /** The directory was copied, and another machine runs as this node, according to the managers or to that machine. */
+  /**
+   * This machine is a clone: the directory was copied, and the managers or the original machine have shown that it
+   * still runs.
+   */
   isCopy?: boolean;
   /** The managers last said that this node may read the swarm. They check it with each read. */
   mayRead?: boolean;
@@ -39,16 +42,16 @@ const FILE = 'node.json';
 const MARK = 'unfinished';
 const RAFT = 'raft';
 const KEY_FILE = 'manager-keys.json';
-/** Parts that cannot be replaced. The managers send the rest again. */
+/** What cannot be replaced. The managers send everything else again. */
 const PRECIOUS = ['certificates', RAFT, KEY_FILE];
 const COPIES = 'spare';
 const OWN_PARTS = [FILE, ...PRECIOUS, 'agent', 'networks'];
 const LOGS = 'logs';
 const PROJECT_FILES = 'project-files';
 const PARTS = [COPIES, LOGS, PROJECT_FILES, ...OWN_PARTS];
-/** No backup has them, so they stay when one is restored. */
+/** Cluster backups do not contain filesets (uploaded project files), so this folder is kept during a restore. */
 const FILESETS = 'filesets';
-/** Prefix of folders that contain the state from before a restored backup. */
+/** Prefix of folders that contain the state that a restore has replaced. */
 const ASIDE = 'replaced-';
 
 /** Returns undefined if this host is not a member. */
@@ -90,15 +93,15 @@ export async function saveNodeState(stateDir: string, state: NodeState): Promise
 /** Returns the folder of the raft log, which exists only on managers. */
 export const raftFolder = (stateDir: string): string => join(stateDir, RAFT);
 
-/** Returns the folder of the lines that the node keeps of its tasks. */
+/** Returns the folder in which the node retains its tasks' log lines. */
 export const logsFolder = (stateDir: string): string => join(stateDir, LOGS);
 
-/** The project files that a manager keeps. */
+/** Returns the folder in which a manager stores uploaded project files. */
 export const filesetsFolder = (stateDir: string): string => join(stateDir, FILESETS);
-/** Those of this node's tasks. */
+/** Returns the folder with the project files that this node's tasks mount. */
 export const projectFilesFolder = (stateDir: string): string => join(stateDir, PROJECT_FILES);
 
-/** Removes the raft log of a manager that stays one and will copy the log from the others. */
+/** Removes the raft log of a node that stays a manager, and will get the log from the others. */
 export async function removeLog(stateDir: string): Promise<void> {
   await rm(raftFolder(stateDir), { recursive: true, force: true });
   await syncFolder(stateDir);
@@ -111,7 +114,10 @@ export async function wipeRaft(stateDir: string): Promise<void> {
   await removeLog(stateDir);
 }
 
-/** Removes the keys of an ended term as a manager. Their copy may restore them, and the next term cannot open them. */
+/**
+ * Removes a former manager's keys. They may come back from their spare copy, and after a later promotion could not be
+ * opened.
+ */
 export async function dropKeys(stateDir: string, log: Log): Promise<void> {
   await removeWithCopy(stateDir, KEY_FILE).catch((error: unknown) =>
     log.warn({ reason: messageOf(error) }, 'cannot remove the keys of a former manager'),
@@ -122,7 +128,7 @@ export async function dropKeys(stateDir: string, log: Log): Promise<void> {
 export async function restoreFolder(stateDir: string, log: Log): Promise<void> {
   const mark = join(stateDir, MARK);
   if (existsSync(join(stateDir, FILE))) {
-    // The daemon ended right after it became a member.
+    // The daemon exited between writing node.json and removing the marker.
     if (existsSync(mark))
       await rm(mark).catch((error: unknown) => log.warn({ reason: messageOf(error) }, `cannot remove ${mark}`));
   } else if (existsSync(mark)) return;
@@ -135,13 +141,15 @@ export async function restoreFolder(stateDir: string, log: Log): Promise<void> {
   await putBack(stateDir, log);
 }
 
-/** Whether the folder has lost its node.json. `init`, `join`, `restore` and `leave` leave a mark while it is absent. */
+/** Whether node.json was lost. When `init`, `join`, `restore` or `leave` cause its absence, the marker exists. */
 export function isBereft(stateDir: string): boolean {
   const has = (name: string): boolean => existsSync(join(stateDir, name));
   return !has(FILE) && !has(MARK) && PRECIOUS.some(has);
 }
 
-/** Makes room for a new membership, and marks the folder until `saveNodeState`. Throws STATE_IN_USE if there is one. */
+/**
+ * Clears the directory for a new membership, and marks it until `saveNodeState`. Throws STATE_IN_USE if it holds one.
+ */
 export async function claimFolder(stateDir: string): Promise<void> {
   if (existsSync(join(stateDir, FILE)) || isBereft(stateDir)) throw swarmError('STATE_IN_USE', { dir: stateDir });
   await mkdir(stateDir, { recursive: true, mode: 0o700 });
@@ -151,8 +159,8 @@ export async function claimFolder(stateDir: string): Promise<void> {
 }
 
 /**
- * Moves all parts of a membership into a new folder, and returns that folder, or "" if there was nothing. After a crash
- * in between, the remaining parts count as damaged, and the next attempt moves them too.
+ * Moves all files of a membership into a new folder, and returns that folder, or "" if there was nothing. After a crash
+ * midway, the remaining files count as damaged, and the next attempt moves them too.
  */
 export async function setAside(stateDir: string, clock: Clock): Promise<string> {
   const parts = PARTS.filter((part) => existsSync(join(stateDir, part)));
@@ -164,13 +172,13 @@ export async function setAside(stateDir: string, clock: Clock): Promise<string> 
   await syncFolder(stateDir);
   return folder;
 }
-/** Returns the folders that `setAside` has created. */
+/** Returns the folders that `setStateAside` has created. */
 export async function asideIn(stateDir: string): Promise<string[]> {
   const names = existsSync(stateDir) ? await readdir(stateDir) : [];
   return names.filter((name) => name.startsWith(ASIDE)).map((name) => join(stateDir, name));
 }
 
-/** Deletes the membership and what was set aside. After a crash, no half member remains. Works on a full disk. */
+/** Deletes the membership and all state that was set aside. A crash leaves no partial member. Works on a full disk. */
 export async function clearNodeState(stateDir: string): Promise<void> {
   const mark = join(stateDir, MARK);
   if (existsSync(join(stateDir, FILE))) await rename(join(stateDir, FILE), mark);

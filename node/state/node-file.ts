@@ -1,7 +1,7 @@
 /**
- * node.json of a running member.
+ * The node.json of a running member: its role, its addresses and the managers that it knows.
  *
- * Owns: its content in memory, and its writes, which run one at a time.
+ * Owns: the file's content in memory, and its writes, which run one at a time.
  * Never: creates the file before `create`, since that commits the membership.
  */
 import { messageOf } from '../../lib/errors.js';
@@ -60,7 +60,7 @@ export class NodeFile implements Part {
       throw error;
     }
   }
-  /** Applies what the managers said, and writes it in the background. A failure is only logged. */
+  /** Applies a change from the managers, and writes it in the background. A failure is only logged. */
   remember(change: Partial<NodeState>): void {
     this.#state = { ...this.#state, ...change };
     if (!this.#exists) return;
@@ -74,7 +74,7 @@ export class NodeFile implements Part {
     return this.#saving.settled();
   }
 
-  /** Each write takes the state that is current at its turn. */
+  /** Queues a write, which stores the state that is current when it runs. */
   async #save(): Promise<void> {
     const { stateDir, interfaces } = this.#options;
     this.#state = located(this.#state, interfaces());

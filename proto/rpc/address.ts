@@ -16,8 +16,8 @@ export function parseAddr(addr: string, field = 'address'): HostPort {
 }
 
 /**
- * Parses the address at which a server listens: as `parseAddr`, or ":port" for all addresses of this host. `usual`: a
- * port for the example in the error. Throws INVALID_FIELD.
+ * Parses the address at which a server listens: as `parseAddr`, or ":port" for all addresses of this host.
+ * `examplePort` appears in the error. Throws INVALID_FIELD.
  */
 export function parseListenAddr(text: string, flag: string, usual: number): HostPort {
   try {
@@ -37,7 +37,7 @@ export function parseNames(text: string, flag: string): string[] {
   throw swarmError('INVALID_FIELD', { field: flag, value: text, expected });
 }
 
-/** Throws INVALID_FIELD if there are names for an API that is not served. */
+/** Throws INVALID_FIELD if `--api-name` is given without `--api`. */
 export function checkApiName(names: string | undefined, isServed: boolean): void {
   if (names !== undefined && !isServed)
     throw swarmError('INVALID_FIELD', {

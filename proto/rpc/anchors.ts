@@ -1,7 +1,9 @@
 /**
+ * Backdates root certificates for use as TLS trust anchors.
+ *
  * A root is trusted for its name and key, and RFC 5280 (6.1.1) gives its dates no meaning. OpenSSL checks them anyway,
- * so a root that was made while a clock was ahead would lock every node out. Join tokens name the root by its digest,
- * so it cannot be issued again. But OpenSSL does not verify the signature of a root that it is told to trust.
+ * so a root that was created while a clock was ahead would lock every node out. It cannot be reissued, since join
+ * tokens contain its digest. But a local copy can be edited: OpenSSL does not verify the signature of a trust anchor.
  */
 import { X509Certificate } from 'node:crypto';
 import { parseTime, rfc3339 } from '../../lib/clock.js';
@@ -13,7 +15,7 @@ const TIMES = [
   [0x18, 15],
 ] as const;
 
-/** Returns copies of the roots for the option `ca` of TLS. They are valid from 1970, and end when the roots do. */
+/** Returns copies of the roots for the option `ca` of TLS. They are valid from 1970, and expire with the originals. */
 export const anchorsOf = (rootPem: string): string[] => certificatesIn(rootPem).map(backdated);
 
 function backdated(pem: string): string {

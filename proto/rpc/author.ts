@@ -1,15 +1,18 @@
-/** How a caller says who asks for a change: in a header of its calls. Only the name of a holder is verified. */
+/**
+ * The author of a change, for the history. A caller claims an author in a header of its calls. That claim is not
+ * verified; only the name of an authenticated user is.
+ */
 import { cut } from '../../lib/cut.js';
 import { limits } from '../../lib/limits.js';
 import type { Caller } from './caller.js';
 
 export const AUTHOR_KEY = 'swarm-author';
 
-/** Returns any text as one short line, without characters that control a terminal or the direction of writing. */
+/** Returns any text as one short line, without characters that control a terminal or the text direction. */
 export const asAuthor = (text: string): string =>
   cut(text.replace(/[\p{Cc}\p{Cs}\p{Bidi_Control}\s]+/gu, ' ').trim(), limits.author_bytes_max);
 
-/** A header holds only ASCII. */
+/** Encodes as base64url, since a header holds only ASCII. */
 export const authorHeader = (author: string): string => Buffer.from(asAuthor(author)).toString('base64url');
 
 /** Returns "" for a caller that names nobody. */
@@ -18,7 +21,10 @@ export function authorIn(metadata: { get(key: string): unknown[] }): string {
   return typeof header === 'string' ? asAuthor(Buffer.from(header, 'base64url').toString()) : '';
 }
 
-/** The name of a holder comes first, so that no claim can pass for it or push it out. */
+/**
+ * An authenticated user's name comes first, so that no claim can impersonate that name or push it past the length
+ * limit.
+ */
 export function authorOf(caller: Caller, claim: string): string {
   if (caller.kind !== 'user') return claim;
   const { name } = caller.holder;

@@ -1,4 +1,4 @@
-/** Authorizes every call: its handler only runs if the caller is known and allowed to make it. */
+/** Authorizes every gRPC call: its handler only runs if the caller is known and allowed to make it. */
 import { ServerInterceptingCall, ServerListenerBuilder, type Metadata, type ServerInterceptor } from '@grpc/grpc-js';
 import { must } from '../../lib/assert.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
@@ -16,12 +16,12 @@ export interface CallFacts {
   method: string;
   /** address:port of the other side, for logs. */
   peer: string;
-  /** Undefined for a connection of another kind. */
+  /** Undefined unless the call came over TCP. */
   connection: TcpConnection | undefined;
   log: Log;
 }
 
-/** By the metadata object that the handler receives, so the caller can neither send nor forge these facts. */
+/** Keyed by the metadata object that the handler receives, so a client can neither send nor forge these values. */
 const factsByMetadata = new WeakMap<Metadata, CallFacts>();
 
 interface Call {
@@ -38,18 +38,17 @@ export function callerOf(call: Call): Caller {
 
 export interface GateOptions {
   caller: Caller;
-  /** A removed node is refused, whatever its permissions are. */
+  /** A removed node is rejected, whatever its permissions are. */
   isRemoved: (nodeId: string) => boolean;
   /** Whether the caller was demoted after its manager's certificate was issued. Checked with each call. */
   wasDemoted?: () => boolean;
   /** Whether this worker may read the swarm. Checked with each call. */
   isReader: (nodeId: string) => boolean;
-  /** Returns why a holder may not call a method, such as "LocalNode.Leave". Without it, holders may call none. */
+  /** Returns why a user's role forbids a method, such as "LocalNode.Leave". If omitted, users may call no method. */
   refusalByRole?: ((holder: Holder, method: string) => SwarmError | undefined) | undefined;
   peer: string;
   connection?: TcpConnection | undefined;
   log: Log;
-  /** Log of refused calls. */
   refusals: Pick<SeldomLog, 'info'>;
 }
 
@@ -67,7 +66,10 @@ export function gate(options: GateOptions): ServerInterceptor {
   };
 }
 
-/** Returns why a call is refused. If it is not, its handler can find the call's facts from now on. */
+/**
+ * Returns the error if the call is rejected. Otherwise records the call, so that its handler can use
+ * `getAuthorizedCall`.
+ */
 export function admit(path: string, metadata: Metadata, options: GateOptions): SwarmError | undefined {
   const { peer, log, connection } = options;
   const caller = presently(options);
@@ -89,8 +91,8 @@ function whyRefused(path: string, caller: Caller, options: GateOptions): SwarmEr
 }
 
 /**
- * Returns the caller with its present permissions. A former manager has those of a worker,
- * whatever its certificate says.
+ * Returns the caller with its current permissions. A former manager has those of a worker, whatever its certificate
+ * says.
  */
 function presently({ caller, wasDemoted }: GateOptions): Caller {
   if (caller.kind !== 'node' || caller.role !== 'manager' || !wasDemoted?.()) return caller;

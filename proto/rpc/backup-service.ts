@@ -11,14 +11,14 @@ import type { RestoreRequest } from '../gen/swarm/v1/RestoreRequest.js';
 import type { RestoreResponseInput } from '../gen/swarm/v1/RestoreResponse.js';
 import { endWithError, statusOf } from './handlers.js';
 
-/** The daemon's functions for backups. */
+/** The daemon's operations behind `swarm backup` and `swarm restore`. */
 export interface RecoveryApi {
   /** Returns the backup file. */
   backup(): Promise<Pieces>;
   restore(options: RestoreOptions, file: Buffer): Promise<RestoreResponseInput>;
 }
 
-/** Binds backups to gRPC, which transfers them in pieces. */
+/** Returns their gRPC handlers, which stream the backup file in chunks. */
 export function recoveryHandlers(daemon: RecoveryApi): Pick<LocalNodeHandlers, 'Backup' | 'Restore'> {
   return {
     Backup: (call) => {
@@ -50,8 +50,8 @@ function send(call: ServerWritableStream<BackupRequest, BackupResponseInput>, fi
 }
 
 /**
- * Reads to the end even if the file is too large, but keeps nothing of it then. A caller that still writes
- * would not see why it was refused.
+ * Drains the stream even if the file is too large, but discards the data then. A caller that is still writing would not
+ * see the error.
  */
 async function receive(
   call: ServerReadableStream<RestoreRequest, RestoreResponseInput>,

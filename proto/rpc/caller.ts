@@ -4,19 +4,21 @@ import type { NodeRole } from '../types.js';
 
 export type { Role };
 
-/** Somebody who has access by name and role. */
+/**
+ * An authenticated user: the holder of a grant, which is the stored name and role behind a certificate or a sign-in.
+ */
 export interface Holder {
-  /** Of the grant. "": a certificate of a version that stored none. */
+  /** The grant's id. "" for a certificate from a version that did not store grants. */
   id: string;
   name: string;
   role: Role;
-  /** Those that the role `deploy` may change. */
+  /** The stacks that the role `deploy` may change. */
   stacks: readonly string[];
   /** What these stacks may use besides their own objects, such as "network:proxy". */
   shared: readonly string[];
 }
 
-/** Who makes a call, decided before any handler runs. */
+/** Who makes a call. This is determined before any handler runs. */
 export type Caller =
   /** Anyone who may open the local control socket. `isReader`: a client of the read-only socket instead. */
   | { kind: 'local'; isReader?: true }
@@ -25,7 +27,7 @@ export type Caller =
   /** A node of this cluster, by its certificate. */
   | { kind: 'node'; nodeId: string; clusterId: string; role: NodeRole }
   /**
-   * A TLS client without a valid certificate. `refused`: why the one that it presented is not
-   * valid. Undefined: there was none. `early`: it is one of this cluster, and only not valid yet.
+   * A TLS client without a valid certificate. `refused`: why its certificate is invalid, or undefined if it presented
+   * none. `early`: set if the certificate is from this cluster, and its only defect is that it is not valid yet.
    */
   | { kind: 'anonymous'; refused: SwarmError | undefined; early?: { nodeId: string; notAfter: number } | undefined };

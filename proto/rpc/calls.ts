@@ -1,12 +1,14 @@
 /**
- * The table of a cluster's calls, which is the service `Control` of control.proto. `ClusterApi`, its binding to gRPC
- * and the client of `swarm` all follow from it.
+ * The table of the cluster's calls, built from the service `Control` in control.proto. `ClusterApi`, its gRPC binding
+ * and the CLI's client are all derived from it.
  */
 import type { ControlCalls } from '../gen/calls.js';
 import { methodsOf } from '../messages.js';
 import { LISTS, type ListMethod } from './lists.js';
 
-/** The name of a call on the wire. The stream of a list is another form of its call, and not a call of its own. */
+/**
+ * The name of a call on the wire. The streaming variants of list calls, such as StreamNodes, do not count separately.
+ */
 export type CallName = Exclude<keyof ControlCalls, (typeof LISTS)[ListMethod]['stream']>;
 
 export interface CallRow {

@@ -1,7 +1,7 @@
 /**
  * Reads nodes' certificates, and verifies them. The subject is swarmkit's: CN is the node id, OU the role, O the
- * cluster id. TLS itself only proves that the peer holds the key. Everything else is checked here, so that a refusal
- * can name its reason, and is not just a broken handshake.
+ * cluster id. TLS itself only proves that the peer holds the key. Everything else is checked here, so that a rejection
+ * can state its reason, instead of just failing the handshake.
  */
 import type { X509Certificate } from 'node:crypto';
 import { hostname } from 'node:os';
@@ -31,9 +31,8 @@ function clusterIdOf(certificate: X509Certificate): string | undefined {
 }
 
 /**
- * Returns the facts of a node's certificate, after checking that a trusted root has signed it, that it is of the same
- * cluster, and that it is valid at `now`. `between`: intermediate certificates that came with it. Throws
- * CERTIFICATE_REFUSED with the reason.
+ * Parses a node's certificate, after checking that a trusted root has signed it, that it belongs to the same cluster,
+ * and that it is valid at `now`. Throws CERTIFICATE_REFUSED with the reason.
  */
 export function verifyNodeCertificate(
   certificate: X509Certificate,
@@ -46,13 +45,13 @@ export function verifyNodeCertificate(
   return facts;
 }
 
-/** The same without the certificate's own dates. */
+/** Like `verifyNodeCertificate`, but ignores the certificate's own validity period. */
 export function verifyOrigin(
   certificate: X509Certificate,
   { rootPem, clusterId }: Trust,
   now: Millis,
   between: readonly X509Certificate[] = [],
-): NodeCertificateFacts & { /** The one that vouches for it, PEM. */ root: string } {
+): NodeCertificateFacts & { /** The root that it chains to, PEM. */ root: string } {
   const root = voucherOf(certificate, certificatesIn(rootPem), between, now);
   if (root === undefined) throw refused(strangeness(certificate, clusterId));
   const facts = readNodeCertificate(certificate);
@@ -61,7 +60,7 @@ export function verifyOrigin(
   return { ...facts, root };
 }
 
-/** Returns the facts of a certificate without verifying them. Throws CERTIFICATE_REFUSED if it is not a node's. */
+/** Parses a certificate without verifying it. Throws CERTIFICATE_REFUSED if it is not a node's. */
 export function readNodeCertificate(certificate: X509Certificate): NodeCertificateFacts {
   const [nodeId, clusterId, unit] = subjectFields(certificate, ['CN', 'O', 'OU']);
   const role = unit === ROLE_UNITS.manager ? 'manager' : unit === ROLE_UNITS.worker ? 'worker' : undefined;

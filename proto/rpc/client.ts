@@ -1,4 +1,4 @@
-/** Connections to a local socket or to another node, and calls over them that return promises and throw SwarmErrors. */
+/** gRPC connections to a local socket or to another node, and promise-based calls that throw SwarmErrors. */
 import {
   ChannelCredentials,
   Metadata,
@@ -31,23 +31,24 @@ export type Target =
   /** The daemon on this host. */
   | { unix: string }
   /** A manager. Both sides prove their identity. */
-  | { addr: string; identity: LiveIdentity; /** Which manager it must be; any when not given. */ nodeId?: string }
+  | { addr: string; identity: LiveIdentity; /** The expected manager. Default: any. */ nodeId?: string }
   /** A manager, for a node that has no certificate yet. Only the manager proves its identity. */
   | { addr: string; rootPem: string }
   /** Any server, without proof of its identity. Only for data that is verified by other means. */
-  | { addr: string; trust: 'nobody'; /** Whose certificate it presents. */ shows?: LiveIdentity | undefined };
+  | { addr: string; trust: 'nobody'; /** The client identity to present. */ shows?: LiveIdentity | undefined };
 
 export interface ConnectOptions {
   /**
-   * Detects a lost peer, even while a stream is silent. `often`: also a process that hangs, since a user waits. `host`:
-   * only a host that is gone. `seldom`: for connections that every node has, and that check their peer themselves.
+   * Keepalive pings detect a lost peer, even while a stream is idle. `often`: also detects a hung process, for calls
+   * that a user waits for. `host`: detects only a host that is gone. `seldom`: for connections that every node has, and
+   * that monitor their peer themselves.
    */
   keepalive?: keyof typeof PINGS;
   /** Called when the peer's kernel has accepted a TCP connection, before the TLS handshake. */
   onConnection?: (connection: TcpConnection) => void;
   /**
-   * A write ends when the connection has taken it. Otherwise grpc-js ends it at once, and queues up to a megabyte of
-   * messages, so that it could repeat the call.
+   * A write completes only when the connection has taken it. By default grpc-js completes it at once, and buffers up to
+   * a megabyte of messages, so that it could retry the call.
    */
   unbuffered?: true;
 }
@@ -119,22 +120,22 @@ export type RequestOf<C, M extends keyof C> = C[M] extends UnaryShape<infer Requ
 export type ResponseOf<C, M extends keyof C> = C[M] extends UnaryShape<never, infer Response> ? Response : never;
 
 export interface UnaryOptions {
-  /** Timeout for the answer. Default: 10 s. */
+  /** Timeout of the call. Default: 10 s. */
   timeoutMs?: Millis;
   signal?: AbortSignal;
-  /** The user for whom a manager passes a call on. */
+  /** The user on whose behalf a manager forwards the call. */
   author?: string;
 }
 
-/** A client in virtual time cannot use the deadline, and reads the timeout instead. */
+/** The simulator's clients run in virtual time and cannot use the deadline, so they read the timeout instead. */
 export type TimedCall = CallOptions & { timeoutMs?: Millis };
 
 const TIMEOUT_MS = 10_000;
 const systemClock = new SystemClock(); // grpc-js expects a deadline in the system's time
 
 /**
- * Calls `client.method(request)`. Throws the error of the other side with its code, UNREACHABLE with the address if no
- * answer came in time, and CANCELLED if `signal` was aborted.
+ * Calls `client.method(request)`. Throws the error of the other side with its code, UNREACHABLE with the address on a
+ * timeout, and CANCELLED if `signal` was aborted.
  */
 export function unary<C extends Client, M extends UnaryMethod<C>>(
   client: C,
@@ -167,8 +168,8 @@ export function unary<C extends Client, M extends UnaryMethod<C>>(
 }
 
 /**
- * Passes the messages of a stream to `sink`, no faster than it reads them. Resolves at the end of the stream. Rejects
- * with the error of the other side, and with CANCELLED if `signal` was aborted.
+ * Passes the messages of a stream to `sink`, with backpressure. Resolves at the end of the stream. Rejects with the
+ * error of the other side, and with CANCELLED if `signal` was aborted.
  */
 export function relay<Message>(
   client: Client,
@@ -193,8 +194,8 @@ export function relay<Message>(
 }
 
 /**
- * Reports a call that the server has cancelled as UNAVAILABLE. A server that stops cancels its calls,
- * and another server may answer.
+ * Reports a call that the server has cancelled as UNAVAILABLE. A server that stops cancels its calls, and the caller
+ * should try another server.
  */
 function unlessCutOff(error: ServiceError): ServiceError {
   const isCutOff = error.code === status.CANCELLED && error.metadata.get(CODE_KEY).length === 0;
@@ -248,8 +249,8 @@ export function checkManager(presented: PeerCertificate, clusterId?: string, nod
 }
 
 /**
- * Returns a TLS context that is always that of the current identity. Making one takes several milliseconds, and grpc-js
- * would do that for each attempt to connect.
+ * Returns a TLS context that always reflects the current identity. It is cached, since creating one takes several
+ * milliseconds, and grpc-js would do that for each connection attempt.
  */
 const liveContext = (identity: LiveIdentity): SecureContext => ({
   get context(): unknown {

@@ -1,7 +1,7 @@
 /**
- * The connections of one port or socket, with the limits that all of them have in common. A connection is pending until
- * its server admits it, for a certificate or a request. Pending connections displace each other, so a real client gets
- * in among any number of silent ones. Admitted connections have a limit of their own, and are never displaced.
+ * Tracks and limits the connections of one port or socket. A connection is pending until its server admits it, after
+ * seeing a certificate or a request. New pending connections evict old ones, so a real client gets in despite any
+ * number of silent ones. Admitted connections have their own limit, and are never evicted.
  */
 import type { Server, Socket } from 'node:net';
 import { EvictingPool } from './strangers.js';
@@ -15,7 +15,7 @@ export interface ConnectionLimits {
 export class Connections {
   readonly #limits: ConnectionLimits;
   readonly #all = new Set<Socket>();
-  /** TLS hands out another socket for the same connection. Only the addresses show which one it is. */
+  /** TLS wraps a connection in another socket object. Only the addresses link it to the raw socket. */
   readonly #byAddresses = new Map<string, Socket>();
   readonly #pending: EvictingPool<Socket>;
   readonly #admitted = new Set<Socket>();
@@ -26,7 +26,7 @@ export class Connections {
     server.on('connection', (socket: Socket) => this.#add(socket));
   }
 
-  /** Protects a connection from newer ones. Returns false if there is no room for that, or if it is closed. */
+  /** Protects a connection from eviction. Returns false if the limit is reached, or if the connection is closed. */
   admit(socket: Socket): boolean {
     const accepted = this.accepted(socket);
     if (!accepted || accepted.destroyed) return false;
@@ -43,14 +43,12 @@ export class Connections {
       this.#pending.add(accepted, hostOf(accepted));
   }
 
-  /**
-   * Returns the socket as the server accepted it, which for a TLS socket is the one below. Undefined if it is closed.
-   */
+  /** Returns the socket that the server accepted: for a TLS socket, the underlying one. Undefined if it is closed. */
   accepted(socket: Socket): Socket | undefined {
     return this.#all.has(socket) ? socket : this.#byAddresses.get(addressesOf(socket));
   }
 
-  /** Includes those in a TLS handshake, and those that have switched from HTTP, which their server does not track. */
+  /** Includes connections in a TLS handshake and upgraded ones, which their server does not track. */
   destroyAll(): void {
     for (const socket of this.#all) socket.destroy();
   }

@@ -1,19 +1,19 @@
 /**
- * Identifies the start of a node's daemon that a session belongs to. Managers use it to notice two machines that run as
- * one node (manager/cluster/dispatcher/clones.ts). It is metadata of the call.
+ * An incarnation is one run of a node's daemon. An agent sends it as metadata of its session. Managers use it to detect
+ * clones: two machines that run as the same node (manager/cluster/dispatcher/clones.ts).
  */
 import { Metadata } from '@grpc/grpc-js';
 
 export interface DaemonStart {
-  /** Name of this start. Each start has a new one. */
+  /** The incarnation id, which is new at each start of the daemon. */
   name: string;
-  /** Whether a manager has refused the daemon as a copy of another machine. */
+  /** Whether a manager has rejected the daemon as a clone of another machine. */
   isCopy: boolean;
 }
 
 const NAME = 'swarm-start';
 const COPY = 'swarm-copy';
-/** Longer than any name that daemons choose. */
+/** Longer than any id that daemons generate. */
 const NAME_MAX = 64;
 
 export function startToMetadata({ name, isCopy }: DaemonStart): Metadata {

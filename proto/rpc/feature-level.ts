@@ -1,4 +1,4 @@
-/** How a caller reports its feature level: in a header of its calls. */
+/** The header in which a caller reports its feature level: a number that says which options its version knows. */
 import { SwarmError, type ErrorCode } from '../../lib/errors.js';
 
 export const LEVEL_KEY = 'swarm-feature-level';
@@ -12,8 +12,8 @@ export function levelIn(metadata: { get(key: string): unknown[] }): number {
 const ABOUT_LEVELS: readonly ErrorCode[] = ['FEATURE_UNAVAILABLE', 'MANAGER_TOO_OLD', 'CALLER_TOO_OLD'];
 
 /**
- * Returns the error with a code that the caller knows. Callers of level 0 take any other code for a failed connection,
- * and would try again.
+ * Returns the error with a code that the caller knows. Callers of level 0 mistake an unknown code for a failed
+ * connection, and would retry.
  */
 export function forLevel(level: number, error: SwarmError): SwarmError {
   if (level > 0 || !ABOUT_LEVELS.includes(error.code)) return error;

@@ -1,4 +1,4 @@
-/** How agents and managers get a fileset (fileset.proto). */
+/** Downloads a fileset (a project's file or folder that tasks mount, see fileset.proto) from a manager. */
 import type { FilesetRef } from '../gen/swarm/v1/FilesetRef.js';
 import type { FilesetsClient } from '../gen/swarm/v1/Filesets.js';
 import { Filesets } from '../load.js';
@@ -6,7 +6,7 @@ import { hasCode, messageOf, SwarmError, swarmError } from '../../lib/errors.js'
 import { unary } from './client.js';
 import type { Dialer } from './transport.js';
 
-/** A chunk has a megabyte, and the way to a manager may be slow. */
+/** A chunk has a megabyte, and the link to a manager may be slow. */
 const CHUNK_TIMEOUT_MS = 60_000;
 
 export interface Download {
@@ -19,8 +19,8 @@ export interface Download {
 }
 
 /**
- * Gets a fileset from the first manager that has it. Throws FILESET_MISSING if all have answered, FILESET_UNREACHABLE if
- * not, and the errors of the local disk.
+ * Gets a fileset from the first manager that has it. Throws FILESET_MISSING if all have responded, FILESET_UNREACHABLE
+ * if not, and the errors of the local disk.
  */
 export async function downloadFileset(dialer: Pick<Dialer, 'connect'>, download: Download): Promise<void> {
   const failures: string[] = [];

@@ -18,7 +18,7 @@ export interface CallContext {
   peer: string;
   /** The feature level of the caller's version. */
   featureLevel: number;
-  /** Who asks, for the history. "": the caller names nobody. */
+  /** Who requests the change, for the history. "" if the caller names nobody. */
   author: string;
 }
 
@@ -78,7 +78,8 @@ function signalOf(call: AnyCall): AbortSignal {
 }
 
 /**
- * Returns the error for the caller. Unexpected errors are logged. A broken invariant ends the process, as everywhere.
+ * Returns the error for the caller. Unexpected errors are logged. A failed assertion crashes the process, as
+ * everywhere.
  */
 function foreseen(error: unknown, { method, peer, log }: CallFacts): SwarmError {
   if (error instanceof SwarmError) return error;

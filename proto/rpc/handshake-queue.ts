@@ -1,9 +1,9 @@
 /**
- * Lets connections begin their TLS handshakes at the rate that this process can serve.
+ * Queues new connections, so that TLS handshakes start at a rate that this process can serve.
  *
- * Node.js accepts one connection in each turn of its event loop. If each of them costs a handshake, the connections of
- * managers wait in the kernel behind those of all agents. So connections are taken from the kernel first, and wait here,
- * where those that end cost nothing.
+ * Node.js accepts one connection in each turn of its event loop. If each costs a handshake, the connections of managers
+ * wait in the kernel's backlog behind those of all agents. So connections are accepted first and wait here, where those
+ * that close meanwhile cost nothing.
  */
 import type { Duplex } from 'node:stream';
 import { atEndOfTurn } from '../../lib/clock.js';
@@ -11,16 +11,16 @@ import { limits } from '../../lib/limits.js';
 
 export class HandshakeQueue<Socket extends Duplex> {
   readonly #begin: (socket: Socket) => void;
-  /** The clients that have spoken, the newest last. Each has a function that hands its socket over. */
+  /** The clients that have sent data, oldest first, each with the function that hands its socket over. */
   readonly #waiting = new Map<Socket, () => void>();
-  /** Those that have spoken in this turn. If one has left already, only the next turn shows that. */
+  /** Clients that first sent data in this turn. If one has already disconnected, that only shows in the next turn. */
   readonly #fresh = new Set<Socket>();
-  /** Whether this turn has brought a connection. Then more may wait in the kernel. */
+  /** Whether a connection was accepted in this turn. If so, more may be waiting in the kernel. */
   #hasAccepted = false;
   #turnsWaited = 0;
   #isPlanned = false;
 
-  /** `begin` gets a paused socket, from which everything that the client has sent can be read. */
+  /** `startHandshake` gets a paused socket, from which everything that the client has sent can be read. */
   constructor(begin: (socket: Socket) => void) {
     this.#begin = begin;
   }
@@ -38,7 +38,7 @@ export class HandshakeQueue<Socket extends Duplex> {
       socket.unshift(Buffer.concat(chunks.splice(0)));
       if (!socket.destroyed) this.#begin(socket);
     };
-    // The end of a socket shows only when all before it has been read.
+    // The data must be read, since a socket reports its end only after all its data.
     const read = (chunk: Buffer): void => {
       if ((bytes += chunk.length) > limits.client_hello_bytes_max) return drop();
       if (chunks.push(chunk) > 1) return;

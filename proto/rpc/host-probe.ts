@@ -4,8 +4,8 @@ import { atEndOfTurn, type Clock, type Millis } from '../../lib/clock.js';
 import { parseAddr } from './address.js';
 
 /**
- * `open` and `closed`: the host has answered, and a process listens on the port or not. `silent`: the host is off or cut
- * off, or a firewall drops the probe. `unknown`: this host could not send it.
+ * `open` and `closed`: the host has responded, with or without a listener on the port. `silent`: the host is off or cut
+ * off, or a firewall drops the probe. `unknown`: this host could not send the probe.
  */
 export type HostProbeResult = 'open' | 'closed' | 'silent' | 'unknown';
 
@@ -25,7 +25,7 @@ export function probeHost(addr: string, clock: Clock): Promise<HostProbeResult> 
       socket.destroy();
       resolve(result);
     };
-    // A busy process runs its timers before it reads the answers that have arrived.
+    // A busy process runs its timers before it reads pending I/O, so wait for the end of the turn.
     const cancelTimeout = clock.after(TIMEOUT, () => atEndOfTurn(() => settle('silent')));
     socket.once('connect', () => settle('open'));
     socket.on('error', ({ code = '' }: NodeJS.ErrnoException) => settle(RESULTS_BY_ERROR[code] ?? 'unknown'));

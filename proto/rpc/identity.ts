@@ -8,7 +8,7 @@ export interface Identity {
   nodeId: string;
   clusterId: string;
   role: NodeRole;
-  /** The node's own certificate, followed by those that lead to a root that others may trust. */
+  /** The node's own certificate, followed by any intermediates that link it to a root that other nodes trust. */
   certificatePem: string;
   keyPem: string;
   rootPem: string;

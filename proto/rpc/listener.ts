@@ -1,7 +1,7 @@
 /**
- * Sockets in front of grpc-js. We accept connections ourselves, and pass each to gRPC with the caller's
- * identity bound to it. grpc-js itself shows handlers the peer's certificate only if OpenSSL has accepted it,
- * and cannot say why one was refused.
+ * Listeners in front of grpc-js. We accept connections ourselves, and pass each to gRPC with the caller's identity
+ * bound to it. grpc-js itself shows handlers the peer's certificate only if OpenSSL has accepted it, and cannot say why
+ * one was rejected.
  */
 import { chmod, lstat, rmdir, unlink } from 'node:fs/promises';
 import net from 'node:net';
@@ -16,11 +16,14 @@ import { HandshakeQueue } from './handshake-queue.js';
 import { secureContext, type LiveIdentity } from './identity.js';
 import { peerChain } from './peer-chain.js';
 
-/** Either side may be overloaded. Silent clients cannot use up the port meanwhile: see connections.ts. */
+/** Long, since either side may be overloaded. Silent clients cannot exhaust the port meanwhile: see connections.ts. */
 const HANDSHAKE_TIMEOUT_MS = 60_000;
-/** The agents of a lost manager connect at once. The kernel drops those that do not fit, and they wait for a second. */
+/**
+ * All agents of a lost manager connect at once. The kernel drops what exceeds the backlog, and the retry takes a
+ * second.
+ */
 const BACKLOG = 4096;
-/** Name of plain connections in the TLS handshake (RFC 7301), see tunnel.ts. */
+/** The ALPN name (RFC 7301) of raw connections without gRPC: see tunnel.ts. */
 export const TUNNEL_PROTOCOL = 'swarm-tunnel';
 
 export interface Connection {
@@ -33,7 +36,9 @@ export interface Connection {
    * Undefined: none, or a local socket.
    */
   certificate: X509Certificate | undefined;
-  /** The issuer of `certificate`, which links it to a trusted root while the root is replaced. */
+  /**
+   * Intermediate certificates: the issuer of `certificate`, which links it to a trusted root during a root CA rotation.
+   */
   between?: readonly X509Certificate[];
 }
 
@@ -44,7 +49,7 @@ export interface Listener {
   close(): void;
 }
 
-/** Listens on a socket file, with `mode` as its permissions. Replaces a file on which no process answers. */
+/** Listens on a socket file, with `mode` as its permissions. Replaces a stale socket file. */
 export async function listenUnix(
   path: string,
   mode: number,
@@ -62,10 +67,10 @@ export async function listenUnix(
 }
 
 /**
- * Listens for TLS 1.3. Requests a certificate from every client, and accepts any answer: `accept` decides. `onBroken`
- * receives connections that end before that, with the reason. Connections without any data are not reported, since
- * nodes and load balancers check in this way whether a manager is there. `isUrgent`: whether the connections from a host
- * begin their handshakes at once, ahead of those that wait.
+ * Listens for TLS 1.3. Requests a certificate from every client, but leaves its verification to `accept`.
+ * `onHandshakeFailure` gets connections that end before that, with the reason. Connections without any data are not
+ * reported, since they are health checks by nodes and load balancers. `hasPriority`: whether connections from this host
+ * skip the handshake queue.
  */
 export async function listenTls(
   at: HostPort,

@@ -1,6 +1,7 @@
 /**
- * The lists of `Control`. Each has a unary method, whose answer must fit into one message, and a method that streams
- * the same answer in slices. Clients use the stream, and the unary method if the server is too old to know it.
+ * The list calls of the `Control` service. Each has a unary method, whose response must fit into one message, and a
+ * method that streams the same response in slices. Clients use the stream, and fall back to the unary method on older
+ * servers.
  */
 export const LISTS = {
   ListNodes: { stream: 'StreamNodes', field: 'nodes' },
@@ -12,9 +13,9 @@ export const LISTS = {
 } as const;
 
 export type ListMethod = keyof typeof LISTS;
-/** The field of a method's answer that has the items. */
+/** The field of a method's response that holds the items. */
 export type FieldOf<Method extends ListMethod> = (typeof LISTS)[Method]['field'];
-/** An answer, or a slice of one. */
+/** A whole response, or a slice of one. */
 export type Slice<Method extends ListMethod, Item extends object = object> = Record<FieldOf<Method>, Item[]>;
 
 export const isListMethod = (method: PropertyKey): method is ListMethod => Object.hasOwn(LISTS, method);

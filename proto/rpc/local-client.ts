@@ -43,7 +43,7 @@ interface Method {
   response: Codec<object, object>;
 }
 
-/** One call, as a stream of its requests and answers. */
+/** One call, as a stream of its requests and responses. */
 class Call extends Duplex {
   readonly #connection: Connection;
   readonly #method: Method;
@@ -124,7 +124,7 @@ class Call extends Duplex {
       if (headers['grpc-status'] !== undefined) this.#ending = headers;
     };
     return stream
-      .on('response', note) // an answer without a message has no trailers
+      .on('response', note) // a response without a message has no trailers
       .on('trailers', note)
       .on('data', (chunk: Buffer) => this.#take(chunk))
       .on('error', (error: Error) => (this.#broken = error))
@@ -171,7 +171,7 @@ class Call extends Duplex {
   }
 }
 
-/** Returns the length of the first message in `bytes`, with its head. */
+/** Returns the length of the first message in `bytes`, including its frame header. */
 const lengthOf = (bytes: Buffer): number =>
   bytes.length < HEAD_BYTES ? HEAD_BYTES : HEAD_BYTES + bytes.readUInt32BE(1);
 
@@ -185,12 +185,12 @@ type Words = [options: Timed, answered: Answered] | [request: object, options?: 
 
 const connections = new WeakMap<object, Connection>();
 
-/** Whether the client was closed, so that no caller waits for its answers. */
+/** Whether the client was closed, so that no caller waits for its responses. */
 export const isClosed = (client: Client): boolean => connections.get(client)?.isClosed === true;
 
 /**
- * Returns a client of `service`. `to`: the path of a local socket, or a dialer. Its methods take the arguments of those
- * of grpc-js. Callers must `close()` it after use.
+ * Returns a client of `service`. `endpoint`: the path of a local socket, or a dialer. Its methods take the arguments of
+ * those of grpc-js. Callers must `close()` it after use.
  */
 export function localClient<C extends Client>(service: string, to: string | Dialer, author = ''): C {
   const dialer = typeof to === 'string' ? { addr: () => to, dial: () => Promise.resolve(openSocket(to)) } : to;
@@ -220,8 +220,8 @@ function hearAnswer(call: Call, answered: Answered): void {
 }
 
 /**
- * Calls `client.method(request)`. Throws the error of the other side with its code, or
- * UNREACHABLE if no answer came in time. A list may have any size, unless the daemon is too old to stream it.
+ * Calls `client.method(request)`. Throws the error of the other side with its code, or UNREACHABLE on a timeout. A list
+ * may have any size, unless the daemon is too old to stream it.
  */
 export async function unary<C extends Client, M extends UnaryMethod<C>>(
   client: C,
@@ -241,7 +241,9 @@ export async function unary<C extends Client, M extends UnaryMethod<C>>(
   });
 }
 
-/** Returns the answer of `method`, joined from the slices of its stream. Undefined: the daemon has no such stream. */
+/**
+ * Returns the response of `method`, joined from the slices of its stream. Undefined if the daemon lacks that stream.
+ */
 function streamedList(client: Client, method: ListMethod, request: unknown, timed: Timed): Promise<object | undefined> {
   const { stream, field } = LISTS[method];
   const open = (client as Client & Record<typeof stream, (request: unknown, options: Timed) => Call>)[stream];
@@ -262,7 +264,7 @@ export function asThrown(client: Client, method: string, error: Error & Ending):
   return fromServiceError(error, connections.get(client)?.dialer.addr() ?? '', method);
 }
 
-/** How a call ended that the other side did not answer. */
+/** How a call ended to which the other side did not respond. */
 export interface Silence {
   /** False: the call certainly did not reach the other side. */
   sent: boolean;
@@ -270,7 +272,9 @@ export interface Silence {
   late: boolean;
 }
 
-/** Explains an error from `asThrown`. Returns undefined for an answer of the other side, and for all other errors. */
+/**
+ * Classifies an error from `toCallError`. Returns undefined if the other side did respond, and for unrelated errors.
+ */
 export function silenceOf(error: unknown): Silence | undefined {
   if (!(error instanceof SwarmError) || (error.code !== 'UNREACHABLE' && error.code !== 'CANCELLED')) return undefined;
   const { cause } = error;

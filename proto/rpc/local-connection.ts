@@ -1,4 +1,4 @@
-/** The connection of a client from local-client.ts. */
+/** The HTTP/2 connection to a daemon that the CLI's gRPC client uses (local-client.ts). */
 import { connect as openSession, constants, type ClientHttp2Session } from 'node:http2';
 import type { Duplex } from 'node:stream';
 import { SystemClock, type Millis } from '../../lib/clock.js';
@@ -10,8 +10,9 @@ import { LEVEL_KEY } from './feature-level.js';
 const systemClock = new SystemClock();
 
 /**
- * What an error of the daemon means for its connection. "leave": later calls dial again. "broken": the call also ends
- * as if the connection had broken, so that its caller finds out elsewhere what became of it.
+ * What an error from the daemon means for the connection. "stay": keep using it. "leave": later calls dial again.
+ * "broken": like "leave", and the call also fails as if the connection had broken, so that its caller checks the
+ * outcome elsewhere.
  */
 export type Verdict = 'stay' | 'leave' | 'broken';
 
@@ -19,24 +20,24 @@ export type Verdict = 'stay' | 'leave' | 'broken';
 export interface Dialer {
   /** Names the daemon in errors. */
   addr(): string;
-  /** `wasDismissed`: the daemon has closed the last connection in order, as it does with idle ones. */
+  /** `wasClosedGracefully`: the daemon ended the last connection with a clean GOAWAY, as it does with idle ones. */
   dial(wasDismissed: boolean): Promise<Duplex>;
-  /** The connection is ended if a ping has no answer after this time. Default: no pings. */
+  /** The connection is closed if a ping gets no response within this time. Default: no pings. */
   silenceMs?: Millis;
-  /** Default: "stay". */
+  /** Decides what an error code means for the connection. Default: "stay". */
   judge?(code: ErrorCode): Verdict;
 }
 
-/** The first call opens it, and so does the first call after it broke. */
+/** Connects lazily: on the first call, and on the first call after the connection broke. */
 export class Connection {
   isClosed = false;
-  /** What each call says about its caller. */
+  /** The headers that identify the caller in each call. */
   readonly headers: Readonly<Record<string, string>>;
   readonly dialer: Dialer;
-  /** With those that were left, but still serve a stream. */
+  /** Includes abandoned sessions that still serve a stream. */
   readonly #sessions = new Set<ClientHttp2Session>();
   #ready: Promise<ClientHttp2Session> | undefined;
-  /** The session of `#ready`, once the daemon has answered. */
+  /** The session of `#ready`, once the daemon has responded. */
   #session: ClientHttp2Session | undefined;
   #wasDismissed = false;
 
@@ -46,8 +47,8 @@ export class Connection {
   }
 
   /**
-   * Resolves when the daemon has answered on the connection. A daemon that hangs still accepts connections. If the
-   * request was sent then, the daemon might execute it after the command has given up.
+   * Resolves when the daemon has responded on the connection. A hung daemon still accepts connections. If the request
+   * were sent right away, the daemon might execute it after the command has given up.
    */
   ready(): Promise<ClientHttp2Session> {
     if (this.isClosed) return Promise.reject(new Error('the connection was closed'));
@@ -58,7 +59,7 @@ export class Connection {
     }));
   }
 
-  /** Takes note of an error that the daemon has sent on `session`. */
+  /** Handles an error that the daemon has sent on `session`, and abandons the session if the dialer says so. */
   judge(session: ClientHttp2Session, code: ErrorCode): Verdict {
     const verdict = this.dialer.judge?.(code) ?? 'stay';
     if (verdict !== 'stay' && session === this.#session) {
@@ -69,8 +70,8 @@ export class Connection {
   }
 
   /**
-   * Closes the connection for good. This must not happen within a callback of the session, such as after an answer:
-   * Node.js 20 damages its memory if it destroys a session with open streams there.
+   * Closes the connection for good. This is deferred, since Node.js 20 corrupts its memory if a session with open
+   * streams is destroyed within one of its own callbacks, such as that of a response.
    */
   close(): void {
     this.isClosed = true;
@@ -111,7 +112,7 @@ function endIfSilent(session: ClientHttp2Session, socket: Duplex, silenceMs: Mil
     if (session.destroyed) return;
     if (isAwaited) {
       session.destroy(new Error(`no answer for ${silenceMs / 1000} s`));
-      socket.destroy(); // the session would first wait until its last words are sent
+      socket.destroy(); // the session would wait to flush its last frames
       return;
     }
     isAwaited = true;

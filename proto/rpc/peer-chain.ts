@@ -2,8 +2,8 @@ import { X509Certificate } from 'node:crypto';
 import type { DetailedPeerCertificate, TLSSocket } from 'node:tls';
 
 /**
- * Returns the certificate that the other side has presented, and then its issuer if that is known. Empty if there is
- * none that can be read. Use it in place of `getPeerX509Certificate`, which in Node.js 20 never frees the issuer: 5 kB
+ * Returns the certificate that the other side has presented, and then its issuer if that is known. Returns [] if there
+ * is no readable certificate. Use it in place of `getPeerX509Certificate`, which in Node.js 20 leaks the issuer: 5 kB
  * for each connection.
  */
 export function peerChain(socket: TLSSocket): X509Certificate[] {

@@ -1,6 +1,6 @@
 /**
- * The table of who may call each method, and what effect the method has. A method without a row is refused to
- * everybody. A test compares the table with the .proto files.
+ * The table of who may call each method, and what effect the method has. A method without a row is denied to everybody.
+ * A test compares the table with the .proto files.
  */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { assertNever } from '../../lib/assert.js';
@@ -10,8 +10,8 @@ import type { Caller } from './caller.js';
 type Right = 'local' | 'manager' | 'worker' | 'reader' | 'anonymous';
 
 /**
- * The effect of a call on stored objects. If a caller gets no answer, this shows what may have happened. Calls that
- * create an object under a name, update it from a version or remove it may be repeated, since they take effect at most
+ * The effect of a call on stored objects, which tells a caller without a response what may have happened. Calls that
+ * create an object by name, update it from a version or remove it are safe to retry, since they take effect at most
  * once. `acts` is any other change.
  */
 export type Effect = 'reads' | 'creates' | 'updates' | 'removes' | 'acts';
@@ -170,12 +170,12 @@ const table: Record<string, Record<string, Row>> = {
     PublishLogs: acts(NODES),
   },
   Filesets: {
-    Read: reads(NODES), // the handler holds a worker to its own tasks
+    Read: reads(NODES), // the handler limits a worker to the filesets of its own tasks
     Replicate: acts(MANAGERS),
   },
   NodeCa: {
     CompareClocks: reads(ANYONE), // a wrong clock makes a node's certificate invalid
-    GetRootCaCertificate: reads(ANYONE), // callers only trust it if its digest is that in the join token
+    GetRootCaCertificate: reads(ANYONE), // callers verify it against the digest in the join token
     IssueNodeCertificate: acts(ANYONE), // the handler requires a join token, or a certificate to renew
   },
   Membership: {

@@ -1,4 +1,4 @@
-/** Finds out who answers at an address, by a TLS handshake alone. So the reason of a failure is known at once. */
+/** Finds out who listens at an address by a TLS handshake alone, so that the reason for a failure is known at once. */
 import type { X509Certificate } from 'node:crypto';
 import { connect } from 'node:tls';
 import type { Clock } from '../../lib/clock.js';
@@ -9,11 +9,12 @@ import { checkManager } from './client.js';
 import { secureContext, type LiveIdentity } from './identity.js';
 import { peerChain } from './peer-chain.js';
 
-/** Timeout of the handshake. A busy host takes much longer than the network. */
+/** Timeout of the handshake. A busy host takes much longer than a network round trip. */
 const TIMEOUT_MS = 3_000;
 
 /**
- * Resolves if a certain manager answers. Throws UNREACHABLE with the reason, and INVALID_FIELD for an invalid address.
+ * Resolves if the manager `nodeId` responds. Throws UNREACHABLE with the reason, and INVALID_FIELD for an invalid
+ * address.
  */
 export function probe(options: { addr: string; identity: LiveIdentity; nodeId: string; clock: Clock }): Promise<void> {
   const { addr, identity, nodeId, clock } = options;
@@ -43,8 +44,8 @@ export function probe(options: { addr: string; identity: LiveIdentity; nodeId: s
 }
 
 /**
- * Returns what the certificate of the manager at `addr` says, or undefined if no manager answers there. Nothing
- * verifies this certificate: it may explain something to users, but proves nothing.
+ * Returns the content of the certificate at `addr`, or undefined if no manager responds there. The certificate is not
+ * verified: it is good for messages to users, but proves nothing.
  */
 export function whoAnswers(addr: string, clock: Clock): Promise<NodeCertificateFacts | undefined> {
   const { host, port } = parseAddr(addr);

@@ -1,4 +1,6 @@
-/** Reads a list of another node, no faster than the caller uses its items. */
+/**
+ * Reads the result of a list call from another node, with backpressure: no faster than the caller consumes the items.
+ */
 import { InterceptingCall, status, type Interceptor, type ServiceError } from '@grpc/grpc-js';
 import type { Clock, Millis } from '../../lib/clock.js';
 import { hasCode } from '../../lib/errors.js';
@@ -38,7 +40,7 @@ export async function* readList(
 /** A call that receives a message only on demand. By itself, grpc-js reads 16 messages ahead, whatever their size. */
 class OnDemand extends InterceptingCall {
   override startRead(): void {
-    // `demand` decides
+    // does nothing: only `demand` reads
   }
   demand(): void {
     super.startRead();

@@ -1,7 +1,7 @@
 /**
- * Chains of trust. A node trusts one root, or two while the cluster's root is replaced. In that time, certificates of
- * the new root come with another one, in which the old root has signed the new root's name and key. So nodes that know
- * only the old root accept them too.
+ * Verifies certificate chains. A node trusts one root CA, or two during a root rotation. During a rotation,
+ * certificates from the new root come with a cross-signed intermediate: the new root's name and key, signed by the old
+ * root. So nodes that know only the old root accept them too.
  */
 import { X509Certificate } from 'node:crypto';
 import { parseTime, type Millis } from '../../lib/clock.js';
@@ -38,8 +38,8 @@ export function isSignedBy(certificate: X509Certificate, issuer: X509Certificate
 }
 
 /**
- * Returns the one of `roots` (PEM) that has signed the certificate, or has signed one of `between` that did. Returns
- * undefined if the certificate is not trusted.
+ * Returns the root (PEM) that has signed the certificate, directly or through one of `intermediates`. Returns undefined
+ * if the certificate is not trusted.
  */
 export function voucherOf(
   certificate: X509Certificate,

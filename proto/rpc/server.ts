@@ -31,16 +31,18 @@ import { closeWhenHostIsGone, SILENCE_MAX, wrapSocket, type TcpConnection } from
 import { tunnelId } from './tunnel.js';
 
 const PING_EVERY_MS = 10_000;
-/** Known callers keep their connections while their hosts answer: see tcp-connection.ts. */
+/** Authenticated callers keep their connections for as long as their hosts respond: see tcp-connection.ts. */
 const STRANGERS_PING_TIMEOUT_MS = 20_000;
 /** A connection without calls ends after this time. A client that still needs one opens another with its next call. */
 const IDLE_MS = 30_000;
 /** How long streams may continue after their connection's certificate has expired, or its root is no longer trusted. */
 const EXPIRY_GRACE_MS = 10_000;
-/** Long enough to join. A caller whose certificate was refused then reconnects, and is checked again. */
+/** Long enough to join the cluster. A caller whose certificate was rejected then reconnects, and is checked again. */
 const ANONYMOUS_LIFETIME_MS = 30_000;
 
-/** How long a connection may take to close after its calls were cut off, so that their callers learn of it. */
+/**
+ * How long a connection may take to close after its calls were cancelled, so that their callers get the cancellation.
+ */
 const GOODBYE_MS = 100;
 
 type Injector = Pick<ReturnType<Server['createConnectionInjector']>, 'drain' | 'destroy'>;
@@ -50,7 +52,7 @@ interface Open {
   isTrusted?: () => boolean;
 }
 
-/** What the cluster's state says about callers with a valid certificate. */
+/** Looks up in the cluster's state what a node with a valid certificate is still allowed to do. */
 export interface Standings {
   /** Whether the node was removed from the cluster, and raft no longer needs its vote. */
   isRemoved: (nodeId: string) => boolean;
@@ -81,7 +83,10 @@ export class RpcServer {
   readonly #strangersLog: SeldomLog;
   readonly #listeners: Listener[] = [];
   readonly #connections = new Map<Duplex, Open>();
-  /** Where managers have last connected from, by node. No agent is served without their links, so these go first. */
+  /**
+   * By node id: the host from which each manager last connected. Connections from these hosts skip the handshake queue,
+   * since no agent can be served without the links between managers.
+   */
   readonly #managerHosts = new Map<string, string>();
   #closing = false;
   #lastClosed: (() => void) | undefined;
@@ -111,7 +116,10 @@ export class RpcServer {
     this.#strangersLog = new SeldomLog(options.clock, options.log);
   }
 
-  /** Receives plain connections of nodes (tunnel.ts). By default they are refused. `id`: what the node has sent. */
+  /**
+   * Receives the raw connections of nodes (tunnel.ts). By default they are closed. `id`: the tunnel id that the node
+   * has sent.
+   */
   onTunnel: (nodeId: string, id: string, stream: Duplex) => void = (_nodeId, _id, stream) => void stream.destroy();
 
   /** May be called at any time, also while listening. */
@@ -122,7 +130,7 @@ export class RpcServer {
     for (const server of [this.#grpc, this.#forStrangers]) server.removeService(definition);
   }
 
-  /** Throws ADDRESS_IN_USE if another process answers at `path`. */
+  /** Throws ADDRESS_IN_USE if another process listens at `path`. */
   async listenUnix(path: string, mode = 0o660): Promise<void> {
     this.#listeners.push(await listenUnix(path, mode, (connection) => this.#accept(connection, { kind: 'local' })));
   }
@@ -150,12 +158,12 @@ export class RpcServer {
     this.#accept(connection, caller);
   }
 
-  /** Accepts no new connections, lets calls finish for `graceMs`, and then cuts them off. */
+  /** Accepts no new connections, lets calls finish for `graceMs`, and then cancels them. */
   async close({ graceMs }: { graceMs: Millis }): Promise<void> {
     this.#closing = true;
     for (const listener of this.#listeners) listener.close();
     for (const { injector } of this.#connections.values()) injector.drain(graceMs);
-    // Node.js waits for the other side to close too, which a dead one never does.
+    // Node.js waits for the other side to close too, which a dead peer never does.
     const cancel = this.#clock.after(graceMs + GOODBYE_MS, () => {
       for (const socket of this.#connections.keys()) socket.destroy();
     });
@@ -197,7 +205,7 @@ export class RpcServer {
     void tunnelId(socket).then((id) => (id === undefined ? destroy() : this.onTunnel(nodeId, id, socket)));
   }
 
-  /** Returns what the certificate says, or why it is not valid. */
+  /** Returns the certificate's content, or the error if it is invalid. */
   #verified(
     certificate: X509Certificate,
     between: Connection['between'],
@@ -247,7 +255,7 @@ export class RpcServer {
     injector.injectConnection(socket);
   }
 
-  /** Returns undefined if the socket is not one of TCP. */
+  /** Closes the connection once the peer's host stops responding. Returns undefined unless this is a TCP socket. */
   #watchHost(socket: Duplex): TcpConnection | undefined {
     if (!(socket instanceof Socket) || socket.remotePort === undefined) return undefined;
     const connection = wrapSocket(socket);
@@ -255,7 +263,7 @@ export class RpcServer {
     return connection;
   }
 
-  /** Keeps the connection until it closes, or its certificate has expired. */
+  /** Tracks the connection until it closes, and drains it when its certificate expires. */
   #keep(socket: Duplex, open: Open, until: Millis | undefined): void {
     const { injector } = open;
     const cancelExpiry =

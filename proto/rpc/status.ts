@@ -1,7 +1,4 @@
-/**
- * The codes with which gRPC ends a call (its "Status codes"). They are defined here, since commands call the daemon
- * without grpc-js (local-client.ts).
- */
+/** The gRPC status codes. They are defined here, since the CLI calls the daemon without grpc-js (local-client.ts). */
 export const STATUS = {
   OK: 0,
   CANCELLED: 1,
@@ -22,7 +19,7 @@ export const STATUS = {
   UNAUTHENTICATED: 16,
 } as const;
 
-/** How a call ended, as both clients report it. */
+/** The final status of a call, as both grpc-js and local-client.ts report it. */
 export interface Ending {
   code: number;
   details: string;

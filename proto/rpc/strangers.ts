@@ -1,14 +1,14 @@
 /**
- * Limits for connections without a valid certificate. Anyone may open them, so they have places of their own, and nodes
- * never wait for one of these. When all are taken, the oldest connection is closed of the address that has most. A node
- * needs only a second to join, so it does not keep others out for long.
+ * Limits for anonymous connections, which have no valid certificate. Anyone may open them, so they have their own pool,
+ * and never take a slot from a node. When the pool is full, the address with the most connections loses its oldest. A
+ * node needs only a second to join, so it does not keep others out for long.
  */
 import type { Duplex } from 'node:stream';
 import type { Clock, Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
 
-/** Sockets by the address that they come from, up to a maximum number. */
+/** A bounded set of sockets, grouped by their remote address. */
 export class EvictingPool<S extends Duplex = Duplex> {
   readonly #most: number;
   readonly #hosts = new Map<S, string>();
@@ -42,14 +42,14 @@ export class EvictingPool<S extends Duplex = Duplex> {
     for (const sockets of this.#from.values()) if (sockets.size > busiest.size) busiest = sockets;
     const [oldest] = busiest;
     if (!oldest) return;
-    this.delete(oldest); // it closes a moment later
+    this.delete(oldest); // now, since its close event comes later
     oldest.destroy();
   }
 }
 
 const PERIOD: Millis = 60_000;
 
-/** Logs what strangers cause: a few lines per minute, and the number of the others. */
+/** Logs a few lines per minute, and then only how many were suppressed. For events that anonymous clients can cause. */
 export class SeldomLog {
   readonly #clock: Clock;
   readonly #log: Log;

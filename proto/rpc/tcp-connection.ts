@@ -1,18 +1,23 @@
-/** Keeps a connection for as long as the host at its other end answers, however slow the process there is. */
+/**
+ * Keeps a connection open for as long as the peer's kernel acknowledges packets, however slow the peer's process is.
+ */
 import type { Socket } from 'node:net';
 import type { Cancel, Clock, Millis } from '../../lib/clock.js';
 import { isAcknowledging } from './tcp-table.js';
 
 export interface TcpConnection {
-  /** Whether the peer's kernel acknowledges what is sent. Only something that was sent can show that it does not. */
+  /**
+   * Whether the peer's kernel acknowledges our packets. A dead host is only detected once something has been sent to
+   * it.
+   */
   isHostResponsive(): Promise<boolean>;
-  /** Whether this side has given the connection up, because the peer's host did not answer. */
+  /** Whether this side has given up the connection, because the peer's host did not respond. */
   hasTimedOut(): boolean;
 }
 
-/** A process that is silent for this long loses its connections, although its host answers. */
+/** A process that is silent for this long loses its connections, even if its host responds. */
 export const SILENCE_MAX: Millis = 300_000;
-/** The kernel probes a connection that has been idle for this long, and closes it after ten probes without an answer. */
+/** The kernel probes a connection that has been idle for this long, and closes it after ten unanswered probes. */
 const IDLE: Millis = 10_000;
 /** The errors that only a packet from the peer's host can cause. */
 const FROM_PEER = ['ECONNRESET', 'EPIPE'];
@@ -30,8 +35,8 @@ export function wrapSocket(socket: Socket): TcpConnection {
 }
 
 /**
- * Closes the connection when its host no longer answers, since the kernel would retransmit for a quarter of an hour.
- * `pingPeriod`: how often this side sends a ping. The kernel is asked only if the answers have stopped.
+ * Closes the connection when its host no longer responds, since the kernel would retransmit for a quarter of an hour.
+ * `pingPeriod`: how often this side sends a ping. The kernel's table is read only if nothing has been received.
  */
 export function closeWhenHostIsGone(socket: Socket, connection: TcpConnection, clock: Clock, pingPeriod: Millis): void {
   let bytesRead = socket.bytesRead;

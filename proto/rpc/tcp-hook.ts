@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import type { ChannelCredentials } from '@grpc/grpc-js';
 
 /**
- * Calls `onSocket` for each connection, before its TLS handshake. Also ends the handshakes of a client that is closed.
+ * Calls `onSocket` for each connection, before its TLS handshake. Also aborts the handshake when the client is closed.
  * grpc-js would complete them, at the cost of a server that may be overloaded.
  */
 export function withSocketHook(

@@ -1,6 +1,6 @@
 /**
- * What the kernel knows of a connection. A busy process answers late, but its kernel still acknowledges at once what it
- * receives. So the kernel can tell a busy peer from a host that is gone.
+ * Reads the state of TCP connections from the kernel's tables in /proc. A busy process responds late, but its kernel
+ * still acknowledges packets at once. So the retransmission count tells a busy peer from a host that is gone.
  */
 import { readFile } from 'node:fs/promises';
 import { SocketAddress } from 'node:net';
@@ -22,7 +22,7 @@ export interface ConnectionId {
   peer: HostPort;
 }
 
-/** The tables have a line for each connection, so all who ask at the same time share one reading. */
+/** The tables have a line for every connection, so concurrent callers share one read. */
 const reading = new SingleFlight(async () => {
   const tables = await Promise.all(TABLES.map((path) => readFile(path, 'utf8').catch(() => '')));
   return parseRetransmissions(tables.join('\n'));
@@ -38,9 +38,9 @@ export async function isAcknowledging(connection: ConnectionId): Promise<boolean
 }
 
 /**
- * Reads a table as in proc(5). Returns a function that finds how often the kernel has repeated itself on an open
- * connection without an answer. Probes count too: it sends those while the connection is idle, while the peer's buffer
- * is full, and while there is no route.
+ * Parses a table as in proc(5). Returns a function that looks up the number of unanswered retransmissions on an open
+ * connection. Probes count too: the kernel sends them while the connection is idle, the peer's buffer is full, or there
+ * is no route.
  */
 export function parseRetransmissions(table: string): (connection: ConnectionId) => number | undefined {
   const open = table.split('\n').flatMap((line) => {

@@ -15,8 +15,8 @@ export function asSwarmError(error: unknown): SwarmError {
 }
 
 /**
- * Returns the status with which to end a call. gRPC cannot send half a character, which may remain where a text was
- * cut, nor a text that is too long for its headers. In both cases, the call would never end.
+ * Returns the status with which to end a call. gRPC can send neither a lone surrogate, which may remain where a text
+ * was truncated, nor a message that is too long for its headers. In both cases, the call would never end.
  */
 export function toStatus(error: SwarmError): StatusObject {
   const metadata = new Metadata();

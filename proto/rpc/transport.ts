@@ -10,20 +10,20 @@ import { probe, whoAnswers } from './probe.js';
 import { RpcServer, type Standings } from './server.js';
 
 export interface DialOptions extends ConnectOptions {
-  /** Which manager it must be. Default: any. */
+  /** The expected manager. Default: any. */
   nodeId?: string;
 }
 
-/** Reaches managers at their addresses (host:port), as one node. */
+/** Connects to managers by address (host:port), authenticating as one node. */
 export interface Dialer {
   readonly identity: LiveIdentity;
   /** Returns a client that connects with its first call, and again when needed. Callers must `close()` it. */
   connect<C extends Client>(Service: ClientConstructor<C>, addr: string, options?: DialOptions): C;
-  /** Resolves if this manager answers there. Throws UNREACHABLE with the reason. */
+  /** Resolves if this manager responds there. Throws UNREACHABLE with the reason. */
   probe(addr: string, nodeId: string): Promise<void>;
-  /** Asks the kernel of any host, with or without a manager. */
+  /** Checks whether any host is up, with or without a manager, by a plain TCP connection attempt. */
   probeHost(addr: string): Promise<HostProbeResult>;
-  /** Returns who the manager there claims to be, or undefined if none answers. */
+  /** Returns who the manager there claims to be, or undefined if none responds. */
   whoAnswers(addr: string): Promise<NodeCertificateFacts | undefined>;
 }
 

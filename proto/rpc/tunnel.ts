@@ -1,7 +1,6 @@
 /**
- * Plain connections between a node and a manager, on the cluster's port beside gRPC. Certificates prove the
- * identity of both sides, and the TLS handshake names the protocol. The bytes have no frames, so that files
- * are copied as fast as TLS allows.
+ * Tunnels: raw connections between a node and a manager, on the same port as gRPC. Both sides authenticate with
+ * certificates, and ALPN selects the protocol. There is no framing, so that files are copied as fast as TLS allows.
  */
 import type { Duplex } from 'node:stream';
 import { connect, type TLSSocket } from 'node:tls';
@@ -17,9 +16,7 @@ const SILENCE: Millis = 5_000;
 /** Length of an id from lib/id.ts, which is sent first. */
 const ID_BYTES = 25;
 
-/**
- * Connects a node to a manager, which has requested this by `id`. The socket reports the other side's end and errors.
- */
+/** Opens the tunnel that a manager has requested under `id`. The socket reports the other side's end and errors. */
 export function openTunnel({ addr, identity, id }: { addr: string; identity: LiveIdentity; id: string }): TLSSocket {
   const socket = connect({
     ...parseAddr(addr),

@@ -1,13 +1,13 @@
-/** Converts the end of a gRPC call to a SwarmError, the reverse of to-status.ts. */
+/** Converts the final status of a gRPC call to a SwarmError, the reverse of to-status.ts. */
 import { isErrorCode, SwarmError, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { STATUS, type Ending } from './status.js';
 
-/** Trailing metadata, for what gRPC has no field for. */
+/** Keys of the trailing metadata, for the values that a gRPC status has no field for. */
 export const CODE_KEY = 'swarm-error-code';
 export const LEADER_KEY = 'swarm-leader';
 
-/** `addr` and `method` describe the other side in the error if it did not answer. */
+/** `addr` and `method` describe the other side in the error if it did not respond. */
 export function fromServiceError(error: Error & Ending, addr: string, method: string): SwarmError {
   const [code] = error.metadata?.get(CODE_KEY) ?? [];
   const [leader] = error.metadata?.get(LEADER_KEY) ?? [];

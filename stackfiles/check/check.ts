@@ -1,4 +1,7 @@
-/** Checks that need all files of a stack together, because a later file may add what an earlier one leaves out. */
+/**
+ * Validates a project after its files are merged. These checks cannot run earlier, because a later file may add what an
+ * earlier file leaves out.
+ */
 import { suggestion } from '../../lib/suggestion.js';
 import { checkForManagers } from './managers.js';
 import { checkNetworks, defineIt } from './networks.js';
@@ -18,7 +21,10 @@ import { cleanTarget, parseTmpfs } from '../schema/short-forms.js';
 import { parseCpus } from '../../lib/units.js';
 
 interface CheckContext extends ReadContext {
-  /** Services must have images that nodes can pull, and nothing that managers refuse. */
+  /**
+   * The project is about to be deployed. So services need images that nodes can pull, and no settings that managers
+   * would refuse.
+   */
   toDeploy: boolean;
   toBuild: boolean;
   /** The name of the stack, if it has one. */
@@ -81,17 +87,18 @@ export function checkProject(project: Project, context: CheckContext): void {
   );
 }
 
+/** Helpers for validating one service. `path` is its YAML path, such as "services.web". */
 interface Check {
   path: string;
   at: (...keys: string[]) => Position;
-  /** The place of an item in a list. */
+  /** Returns the source position of a list item. */
   itemAt: (item: object) => Position | undefined;
   problem: (code: ProblemCode, at: Position, message: string) => void;
-  /** Also true for definitions that were refused, because that has been reported already. */
+  /** Also true for an invalid definition, because its problem has been reported already. */
   isDefined: (section: 'volumes' | 'secrets' | 'configs', key: string) => boolean;
 }
 
-/** Returns the place of the path or, if it is unknown, of the closest parent. */
+/** Returns the source position of a YAML path or, if that is unknown, of its closest parent. */
 function placeOf(places: ReadonlyMap<string, Position>, path: string): Position {
   for (let inner = path; inner !== ''; inner = inner.slice(0, Math.max(inner.lastIndexOf('.'), 0))) {
     const place = places.get(inner);
@@ -103,7 +110,7 @@ function placeOf(places: ReadonlyMap<string, Position>, path: string): Position 
 const domain = String.raw`(?:[a-zA-Z0-9][a-zA-Z0-9.-]*|\[[0-9a-fA-F:]+\])(?::\d+)?`;
 const component = String.raw`[a-z0-9]+(?:(?:\.|__?|-+)[a-z0-9]+)*`;
 const digest = String.raw`[a-zA-Z][a-zA-Z0-9.+_-]*:[0-9a-fA-F]{32,}`;
-/** An image's name, as distribution/reference parses it. */
+/** Matches an image reference, as distribution/reference parses it. */
 const reference = new RegExp(`^(?:${domain}/)?${component}(?:/${component})*(?::\\w[\\w.-]{0,127})?(?:@${digest})?$`);
 
 function checkImage(
@@ -116,7 +123,7 @@ function checkImage(
     const instead = 'use "swarm stack deploy --build", or write "image: NAME"';
     if (toDeploy && !toBuild) problem('MISSING', at('build'), `${path}: its image must be built: ${instead}`);
   } else if (image === undefined) {
-    // A later file may misspell the name of a service that it should change.
+    // An override file may have misspelled the name of the service that it should change.
     const others = Object.keys(services).filter((other) => services[other]?.image ?? services[other]?.build);
     const meant = suggestion(path.slice('services.'.length), others);
     problem('MISSING', at(), `${path}: "image" must be given${meant}`);
@@ -145,7 +152,7 @@ function checkMode({ deploy = {}, scale }: ServiceConfig, { path, at, problem }:
   }
 }
 
-/** A key of the service and one of `deploy.resources` may both set the same limit, but not to different values. */
+/** A limit may be set both by a key of the service and under `deploy.resources`, but not to different values. */
 function checkResources(service: ServiceConfig, { path, at, problem }: Check): void {
   const { limits = {}, reservations = {} } = service.deploy?.resources ?? {};
   const cpus = (text?: string): number | undefined => (text === undefined ? undefined : parseCpus(text));
@@ -191,6 +198,7 @@ function checkMounts(project: Project, service: ServiceConfig, { path, at, itemA
   }
 }
 
+/** Checks that the secrets and configs that a service mounts are defined, and have distinct targets. */
 function checkGrants(project: Project, service: ServiceConfig, { path, at, itemAt, problem, isDefined }: Check): void {
   const targets = new Set<string>();
   const check = (kind: 'secret' | 'config', grants: readonly GrantConfig[]): void => {
@@ -236,7 +244,7 @@ function checkPreDeploy({ services, source }: Project, key: string, { at, proble
 function checkCycles({ services, source }: Project, { problems }: ReadContext): void {
   const ended = new Set<string>();
   for (const start of Object.keys(services)) {
-    // Iterative, because a long chain would exhaust the call stack.
+    // The depth-first search is iterative, because a long chain would exhaust the call stack.
     const chain = [{ name: start, others: dependenciesOf(services, start) }];
     const onChain = new Set([start]);
     for (let last = chain.at(-1); last && !ended.has(last.name); last = chain.at(-1)) {
@@ -263,7 +271,10 @@ function checkCycles({ services, source }: Project, { problems }: ReadContext): 
   }
 }
 
-/** The job of `x-pre-deploy` waits for the same services as its owner, so the owner stands for it. */
+/**
+ * A dependency on the job of `x-pre-deploy` counts as a dependency on the job's service, since both wait for the same
+ * services.
+ */
 function dependenciesOf(services: Project['services'], name: string): string[] {
   const { depends_on = {} } = services[name] ?? {};
   return Object.keys(depends_on)

@@ -7,7 +7,10 @@ interface Report {
   warn: (path: string, message: string) => void;
 }
 
-/** Checks `x-folder`. With a typo there, the user would rely on backups that are never made. */
+/**
+ * Validates `x-folder`, which ties a volume's settings to a bind-mounted folder of the project. With a typo in its
+ * path, the user would rely on backups that are never made.
+ */
 export function checkFolders(project: Project, { problem, warn }: Report): void {
   const named = new Map<string, string>();
   for (const [key, { 'x-folder': folder }] of Object.entries(project.volumes)) {

@@ -1,6 +1,6 @@
 /**
- * Checks services and networks for what managers and engines would refuse. Their errors could not name the place in the
- * file.
+ * Checks services and networks for settings that managers or engines would refuse. Their own errors could not point to
+ * the line in the stack file.
  */
 import { messageOf } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -16,10 +16,10 @@ import { ownKeyPath } from '../schema/own-keys.js';
 import type { ServiceConfig } from '../schema/service.js';
 import { lacksUnit } from '../../lib/units.js';
 
-/** `message` follows the path of the key with the problem. */
+/** Reports a problem at a YAML path. `message` is appended directly to the path, so it begins with ": ". */
 type Problem = (code: ProblemCode, path: string, message: string) => void;
 
-/** `routePorts`: by the keys of the services. */
+/** `routePorts`: the container ports that HTTP routes lead to, by service key. */
 export function checkForManagers(
   project: Project,
   stack: string,
@@ -121,7 +121,10 @@ function checkReady(project: Project, service: ServiceConfig, routed: number[], 
   if (why !== undefined) problem('VALUE', ownKeyPath(project.source.places, key, 'x-ready'), `: ${why}`);
 }
 
-/** Checks the templates of a service. Many programs have their own templates, which look the same. */
+/**
+ * Validates the Go templates in a service's hostname and environment. Many programs have templates of their own that
+ * look the same.
+ */
 function checkTemplates({ source }: Project, service: ServiceConfig, path: string, problem: Problem): void {
   const check = (text: string | null, what: string, at: string): void => {
     if (!text?.includes('{{')) return;

@@ -8,14 +8,14 @@ import type { Project } from '../project.js';
 import type { NetworkConfig } from '../schema/networks.js';
 
 interface Context {
-  /** Whether the value at this path has been refused already. */
+  /** Whether a problem has already been reported for the value at this YAML path. */
   isRefused: (path: string) => boolean;
   at: (path: string) => Position;
   problem: (code: ProblemCode, at: Position, message: string) => void;
   warn: (at: Position, message: string) => void;
 }
 
-/** Suggests a similar name that is defined, or to define the missing one. */
+/** Returns a hint for an undefined name: a similar name that is defined, or else the advice to define it. */
 export function defineIt(
   project: Project,
   section: 'networks' | 'volumes' | 'secrets' | 'configs',
@@ -86,6 +86,7 @@ export function checkNetworks(project: Project, { isRefused, at, problem, warn }
   }
 }
 
+/** Whether the address is in a subnet of the network, and so may be given to any task. */
 function isForTasks(ip: string, ipam: NetworkConfig['ipam']): boolean {
   const address = parseAddress(ip);
   return (ipam?.config ?? []).some(({ subnet = '', gateway }) => {
@@ -94,7 +95,7 @@ function isForTasks(ip: string, ipam: NetworkConfig['ipam']): boolean {
   });
 }
 
-/** Finds mistakes that managers would report only after they have created the networks before this one. */
+/** Finds invalid subnets. Managers would report them only after they have created the stack's earlier networks. */
 function subnetFault(subnets: readonly (string | undefined)[]): string | undefined {
   const families = new Set<number>();
   for (const subnet of subnets) {

@@ -1,4 +1,7 @@
-/** Checks services with `network_mode: service:NAME`, and the services that they name. */
+/**
+ * Validates pods: services that share a network namespace. A member has `network_mode: service:NAME`, and the service
+ * NAME is the owner of the namespace.
+ */
 import { ROUTE_LABEL } from '../../model/labels.js';
 import { NOT_IN_PODS } from '../../model/task/pod.js';
 import { volumeKeysOf } from '../convert/volume-policies.js';
@@ -9,13 +12,16 @@ import { networkOwnerOf } from '../schema/networks.js';
 import { ownKeyPath } from '../schema/own-keys.js';
 import type { ServiceConfig } from '../schema/service.js';
 
-/** Each message follows the path of its key. */
+/** Reports at a YAML path, which also becomes the prefix of the message. */
 interface Report {
   problem: (code: ProblemCode, path: string, message: string) => void;
   warn: (path: string, message: string) => void;
 }
 
-/** The engine refuses the first keys beside a shared namespace, and ignores the others. */
+/**
+ * In a container that joins another network namespace, the engine refuses the first list of keys, and ignores the
+ * second.
+ */
 const REFUSED = ['ports', 'hostname', 'dns', 'extra_hosts'] as const;
 const WITHOUT_EFFECT = ['domainname', 'dns_search', 'dns_opt'] as const;
 
@@ -49,7 +55,7 @@ const isJob = ({ deploy }: ServiceConfig): boolean => deploy?.mode?.endsWith('-j
 const isGlobal = ({ deploy }: ServiceConfig): boolean => deploy?.mode?.startsWith('global') ?? false;
 const replicasOf = ({ deploy, scale }: ServiceConfig): number => deploy?.replicas ?? scale ?? 1;
 
-/** Returns why not every task of the member has a task of the owner, or the other way round. */
+/** Returns why the tasks of the member and of the owner cannot be paired one to one, or undefined if they can. */
 function whyUnpaired(member: ServiceConfig, owner: ServiceConfig, name: string): string | undefined {
   if (isJob(owner)) return `${name} is a job, so its network ends with its work`;
   if (isJob(member) && !isGlobal(member)) return undefined;

@@ -1,4 +1,7 @@
-/** Checks the routes of a stack for what managers would refuse. Their errors could not name the place in the file. */
+/**
+ * Checks the HTTP routes of a stack for settings that managers would refuse. Their own errors could not point to the
+ * line in the stack file.
+ */
 import { messageOf } from '../../lib/errors.js';
 import { groupBy } from '../../lib/group-by.js';
 import { ROUTE_LABEL } from '../../model/labels.js';
@@ -20,20 +23,20 @@ import type { ServiceConfig } from '../schema/service.js';
 import { defineIt } from './networks.js';
 
 interface Context {
-  /** Whether the value at this path has been refused already. */
+  /** Whether a problem has already been reported for the value at this YAML path. */
   isRefused: (path: string) => boolean;
-  /** Returns the place of the item of a list, or else of the path. */
+  /** Returns the source position of the list item, or else of the YAML path. */
   at: (path: string, item?: object) => Position;
   problem: (code: ProblemCode, at: Position, message: string) => void;
   warn: (at: Position, message: string) => void;
 }
 
-/** A route with its place in the files. */
+/** A route, with a way to report problems at its position in the stack file. */
 interface Placed {
   route: Route;
   /** The key of its service. */
   service: string;
-  /** Its secrets as the file names them. */
+  /** The names of the route's certificate and users secrets, as written in the stack file. */
   certificate: string;
   users: string;
   refuse: (code: ProblemCode, why: string) => void;
@@ -43,12 +46,12 @@ interface Placed {
 interface SecretUse {
   placed: Placed;
   name: string;
-  /** As the file names it. */
+  /** The secret's name as written in the stack file. `name` is its name in the cluster. */
   written: string;
   problemOf: (data: Buffer) => string | undefined;
 }
 
-/** Returns the routed ports of each service, by its key. */
+/** Validates all routes. Returns the container ports that they lead to, by service key. */
 export function checkRoutes(project: Project, stack: string, context: Context): Map<string, number[]> {
   const ports = new Map<string, number[]>();
   const all = Object.entries(project.services).flatMap(([key, service]) => {
@@ -68,7 +71,7 @@ export function checkRoutes(project: Project, stack: string, context: Context): 
     const key = Object.keys(project.secrets).find((one) => objectName(project.secrets[one], one, stack) === name);
     const data = key === undefined ? undefined : secretData(project, key);
     for (const use of same) {
-      // The managers check an external secret.
+      // An external secret has no data here. The managers validate it.
       const [sealed] = project.source.stored.namedBy(data?.toString() ?? '');
       const why = sealed
         ? `only tasks get the sealed variable ${sealed.name}. Use an external secret`
@@ -147,7 +150,9 @@ function secretUses(placed: Placed): SecretUse[] {
   ];
 }
 
-/** Its dates are left to the managers, since an expired certificate must not keep other changes from being deployed. */
+/**
+ * Leaves the validity period to the managers, since an expired certificate must not block the deploy of other changes.
+ */
 function pemProblem(data: Buffer, host: string): string | undefined {
   const read = readSitePem(data);
   const site = 'fault' in read ? read : checkSitePem(data, host, read.notBefore);

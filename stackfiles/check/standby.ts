@@ -5,7 +5,10 @@ import { fillPlainValues } from '../convert/variables.js';
 import { runnersOf, volumeKeysOf, whyUntracked } from '../convert/volume-policies.js';
 import type { Project } from '../project.js';
 
-/** Returns why a mounted volume cannot have `x-standby`. The managers check inherited backups and bind mounts. */
+/**
+ * Returns why a mounted volume cannot have `x-standby` (a synchronous PostgreSQL standby on another node), or undefined
+ * if it can. The checks of inherited backup policies and of bind mounts are left to the managers.
+ */
 export function standbyFault(project: Project, key: string): string | undefined {
   const { services, volumes } = project;
   const runners = runnersOf(key, project);

@@ -1,4 +1,7 @@
-/** Checks the keys of a volume's policy against the rest of the volume, and against the services that mount it. */
+/**
+ * Validates a volume's policy (`x-backup`, `x-on-loss`, `x-shared`, `x-standby`) against its other settings, and
+ * against the services that mount it.
+ */
 import { suggestion } from '../../lib/suggestion.js';
 import { ADD_STACK_BACKUP } from '../../model/stack/backup.js';
 import { methodOf } from '../../model/volume/methods/table.js';
@@ -9,7 +12,7 @@ import type { Project } from '../project.js';
 import { NEEDS_TARGET, type BackupConfig } from '../schema/volume-policy.js';
 import { standbyFault } from './standby.js';
 
-/** Each message follows the path of its key. */
+/** Reports at a YAML path, which also becomes the prefix of the message. */
 interface Report {
   isRefused: (path: string) => boolean;
   problem: (code: ProblemCode, path: string, message: string) => void;
@@ -48,11 +51,13 @@ function checkStandby(project: Project, key: string, { problem, warn }: Report):
   if (why !== undefined) problem('VALUE', path, `the volume cannot have a standby: ${why}`);
 }
 
+/** Returns why the top-level `x-backup` does not cover the volume, or undefined if it does. */
 function whyUncovered({ backup, volumes }: Project, key: string): string | undefined {
   if (volumes[key]?.['x-backup'] === false) return 'remove "x-backup: false"';
   return backup ? undefined : ADD_STACK_BACKUP;
 }
 
+/** Checks that exactly one suitable service is known in whose task the backup's commands run. */
 function checkRunner(project: Project, key: string, backup: BackupConfig, { problem, isRefused }: Report): void {
   const path = `volumes.${key}.x-backup`;
   const runners = runnersOf(key, project);

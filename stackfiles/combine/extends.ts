@@ -11,7 +11,7 @@ import type { Problems } from '../problems.js';
 import { missing, text, type ReadContext } from '../schema/read.js';
 import { extendsKeys } from '../schema/reuse.js';
 
-/** Returns the services of another file. If it cannot be read, reports a problem at `node` and returns undefined. */
+/** Returns the resolver for another file. If that cannot be read, reports a problem at `node` and returns undefined. */
 export type OpenServices = (path: string, node: StackNode) => Extender | undefined;
 
 /** Resolves `extends` for the services of one file. */
@@ -23,7 +23,7 @@ export class Extender {
   readonly #context: ReadContext;
   readonly #problems: Problems;
 
-  /** `here`: the name of the services' file or document in messages. */
+  /** `displayName`: what messages call the file or YAML document that defines `services`. */
   constructor(services: MapNode, file: string, here: string, open: OpenServices, context: ReadContext) {
     this.#services = services;
     this.#file = file;

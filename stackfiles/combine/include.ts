@@ -6,13 +6,13 @@ import { isEmptyScalar } from '../schema/read.js';
 const resources = ['services', 'volumes', 'networks', 'secrets', 'configs'];
 
 /**
- * Merges what is defined twice, as Compose does: the file overrides what it includes, and an earlier include overrides
- * a later one.
+ * Merges included files into a tree. If an object is defined twice, the including file overrides the included file, and
+ * an earlier include overrides a later include, as in Compose.
  */
 export class Sections {
   readonly tree: MapNode;
   readonly #warnings: Set<string>;
-  /** Sections of the tree that are copies already, and can be modified. */
+  /** The sections of the tree that have been copied already, and so can be modified. */
   readonly #copied = new Map<string, Map<string, MapEntry>>();
   /** The first included definition of each service, by name. */
   readonly #services = new Map<string, MapEntry>();
@@ -27,7 +27,7 @@ export class Sections {
       const theirs = imported.entries.get(key);
       if (!theirs || isEmptyScalar(theirs.value)) continue;
       if (theirs.value.kind === 'map') this.#addSection(key, theirs, theirs.value);
-      else this.tree.entries.set(key, theirs); // a problem, which is reported later
+      else this.tree.entries.set(key, theirs); // wrong type, reported later
     }
   }
 

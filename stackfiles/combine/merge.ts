@@ -1,8 +1,9 @@
 /**
- * Merges two trees: the later one overrides and extends the earlier one (Compose Specification, "Merge"). Single values
- * are replaced, mappings are merged key by key, and lists are joined. Items with a name of their own (a variable, a
- * port, a mount) are matched by that name, in either form. Trees are merged before any value is read. So every value
- * keeps its place, and zero, false and empty values override like any other.
+ * Merges two YAML trees: the later tree overrides and extends the earlier tree (Compose Specification, "Merge").
+ * Scalars are replaced, mappings are merged key by key, and lists are concatenated. List items with an identity (a
+ * variable, a port, a mount) are matched by that identity, in both the short and the long form. Trees are merged before
+ * any value is read. So every value keeps its source position, and zero, false and empty values override like any
+ * other.
  */
 import { foreignKeys } from '../../model/volume/methods/table.js';
 import { resolve } from 'node:path';
@@ -47,7 +48,7 @@ const named = new Set(['services', 'volumes', 'secrets', 'configs', 'networks'])
 type Rule = (base: StackNode, override: StackNode, path: string) => StackNode;
 
 function merge(base: StackNode, override: StackNode, path: string): StackNode {
-  if (base === override) return base; // two files include it
+  if (base === override) return base; // included by two files
   if (override.tag !== undefined || base.tag === 'reset') return override;
   return (rules.get(path) ?? mergeByKind)(base, override, path);
 }
@@ -55,7 +56,7 @@ function merge(base: StackNode, override: StackNode, path: string): StackNode {
 function mergeByKind(base: StackNode, override: StackNode, path: string): StackNode {
   if (isEmptyScalar(override)) return base;
   if (base.kind === 'map' && override.kind === 'map') return mergeMaps(base, override, path);
-  // An item from a file that both include is the same object in both lists.
+  // If both files include the same third file, its items are the same objects in both lists.
   if (base.kind === 'list' && override.kind === 'list')
     return joined(base, [...new Set([...base.items, ...override.items])]);
   return override;
@@ -86,8 +87,8 @@ const replace: Rule = (_base, override) => override;
 const replaceUnlessEmpty: Rule = (base, override) => (isEmptyScalar(override) ? base : override);
 
 /**
- * Merges mappings that may also be written as lists of "key=value". `again` combines the values if a list has a key
- * twice.
+ * Returns a rule for mappings that may also be written as lists of "key=value". `toDefaultValue` gives the value of an
+ * item without a separator. `mergeDuplicate` combines the values if a list has a key twice.
  */
 function keyed(
   separator: RegExp,
@@ -157,7 +158,7 @@ const mergeLogging: Rule = (base, override, path) => {
   return was !== undefined && is !== undefined && was !== is ? override : mergeMaps(base, override, path);
 };
 
-/** `disable: true` and `test` replace each other. The later one applies. */
+/** `disable: true` and `test` exclude each other, so the later file's choice applies. */
 const mergeHealthcheck: Rule = (base, override, path) => {
   if (base.kind !== 'map' || override.kind !== 'map') return isEmptyScalar(override) ? base : override;
   const entries = new Map(base.entries);
@@ -167,7 +168,7 @@ const mergeHealthcheck: Rule = (base, override, path) => {
   return mergeMaps({ ...base, entries }, override, path);
 };
 
-/** A path and a command replace each other. The short form is a path, and keeps the other settings. */
+/** In `x-ready`, `path` and `command` replace each other. The short form sets `path`, and keeps the other settings. */
 const mergeReady: Rule = (base, override, path) => {
   if (isEmptyScalar(override)) return base;
   const [earlier, later] = [base, override].map((node) => inLongForm(node, 'path'));
@@ -178,7 +179,10 @@ const mergeReady: Rule = (base, override, path) => {
   return mergeMaps({ ...earlier, entries }, later, path);
 };
 
-/** The short form is the context, and keeps the other settings. A Dockerfile replaces one of the other kind. */
+/**
+ * The short form of `build` sets `context`, and keeps the other settings. `dockerfile` and `dockerfile_inline` replace
+ * each other.
+ */
 const mergeBuild: Rule = (base, override, path) => {
   if (isEmptyScalar(override)) return base;
   const [earlier, later] = [base, override].map((node) => inLongForm(node, 'context'));
@@ -189,14 +193,14 @@ const mergeBuild: Rule = (base, override, path) => {
   return mergeMaps({ ...earlier, entries }, later, path);
 };
 
-/** Converts a single value to a mapping that has it under `key`. */
+/** Converts a scalar to a mapping that has the scalar under `key`. */
 function inLongForm(node: StackNode, key: string): StackNode {
   if (node.kind !== 'scalar' || !node.value) return node;
   const { at, origin, path } = node;
   return { kind: 'map', at, origin, path, entries: new Map([[key, { key, keyAt: at, value: node }]]) };
 }
 
-/** Another method has no use for the keys of the one before. */
+/** If the override sets a backup method, drops the inherited keys that belong to other methods. */
 const mergeBackup: Rule = (base, override, path) => {
   if (base.kind !== 'map' || override.kind !== 'map') return isEmptyScalar(override) ? base : override;
   const entries = new Map(base.entries);
@@ -205,7 +209,10 @@ const mergeBackup: Rule = (base, override, path) => {
   return mergeMaps({ ...base, entries }, override, path);
 };
 
-/** A template of that name in one file must neither change the stack's policy in another, nor become one. */
+/**
+ * A top-level `x-backup` is either the stack's backup policy or a YAML template with an anchor. A template in one file
+ * must neither change the policy in another file, nor become a policy.
+ */
 const mergeStackBackup: Rule = (base, override, path) => {
   if (base.kind !== 'map' || override.kind !== 'map' || !(base.isAnchored ?? override.isAnchored))
     return mergeByKind(base, override, path);
@@ -217,8 +224,8 @@ const makings = [...sources, 'driver', 'driver_opts'];
 
 /**
  * Merges two definitions of a volume, secret or config. One file may create the object, and another may declare it
- * external. As with Docker, the later file decides, and keys that only the other kind needs are removed. Content has
- * one source.
+ * external. As with Docker, the later file decides, and keys that only the other kind needs are removed. `file`,
+ * `environment` and `content` replace each other.
  */
 const mergeDefinition: Rule = (base, override, path) => {
   if (base.kind !== 'map' || override.kind !== 'map') return isEmptyScalar(override) ? base : override;
@@ -244,7 +251,7 @@ function isExternal({ entries }: MapNode): boolean {
   return external?.kind === 'map' || isYes(textOf(external));
 }
 
-/** Merges lists in which a later item replaces the earlier one with the same key. */
+/** Returns a rule for lists in which a later item replaces the earlier item with the same identity. */
 function matched(keyOf: (item: StackNode) => string | undefined, order?: (item: StackNode) => string | number): Rule {
   return (base, override) => {
     if (isEmptyScalar(override)) return base;
@@ -274,8 +281,8 @@ function field(node: StackNode, key: string): string | undefined {
 }
 
 /**
- * Returns a function that finds an item's key. In the long form, this is the field `key`. In the short form, `parse`
- * extracts it from the text.
+ * Returns a function that finds an item's identity. In the long form, this is the field `key`. In the short form,
+ * `parse` extracts it from the text.
  */
 function keyOf(key: string, parse: (text: string) => string | undefined): (item: StackNode) => string | undefined {
   return (item) => {
@@ -328,7 +335,7 @@ function eachPort(node: StackNode): StackNode {
   return { ...node, items };
 }
 
-/** Returns the path where a secret or config is mounted. Default: its own name. */
+/** Returns the path where a secret or config is mounted. The default is the name of the secret or config. */
 const grantTarget = (item: StackNode): string | undefined => {
   const target = field(item, 'target') ?? field(item, 'source') ?? textOf(item);
   return target?.replace(/^(\/run\/secrets)?\//, '');
@@ -350,6 +357,7 @@ const filePath = (item: StackNode): string | undefined => {
 
 const deviceTarget = keyOf('target', (text) => text.split(':')[1] ?? text);
 const equals = /=/;
+/** The merge rules by YAML path. The separator `/(?!)/` never matches, so the whole item is the key. */
 const rules: ReadonlyMap<string, Rule> = new Map([
   ['networks.*.ipam.config', matched(subnetFamily)],
   ['networks.*.labels', keyed(equals)],

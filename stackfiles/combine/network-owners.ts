@@ -1,4 +1,7 @@
-/** Writes out what `network_mode: service:NAME` implies. check/pods.ts reports what is wrong with it. */
+/**
+ * With `network_mode: service:NAME`, a service (the member) joins the network namespace of the service NAME (the
+ * owner). This file adds the dependencies and constraints that this implies. check/pods.ts validates the result.
+ */
 import { withDependency } from '../dependencies.js';
 import type { Project } from '../project.js';
 import { networkOwnerOf } from '../schema/networks.js';
@@ -11,8 +14,8 @@ export function withNetworkOwners(project: Project): Project {
 }
 
 /**
- * A service that names a member shares the network of that member's owner, and waits for it in the same way. Undefined:
- * it shares no network, or names a service that is missing, or its chain has no end.
+ * Follows a chain of members to its owner, and returns the service with that owner and with dependencies on the whole
+ * chain. Returns undefined if the service is no member, or if the chain is circular or names a missing service.
  */
 function completed(key: string, services: Project['services']): ServiceConfig | undefined {
   const chain = [key];
@@ -29,7 +32,9 @@ function completed(key: string, services: Project['services']): ServiceConfig | 
   return chain.length > 1 ? inOrder(onNodesOf(last, service)) : undefined;
 }
 
-/** A global member has no use for a task on a node where its owner has none. */
+/**
+ * Gives a global member its owner's constraints, since a member's task is useless on a node where the owner has none.
+ */
 function onNodesOf(owner: ServiceConfig, member: ServiceConfig): ServiceConfig {
   const { deploy } = member;
   const inherited = owner.deploy?.placement?.constraints;

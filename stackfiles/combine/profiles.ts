@@ -4,8 +4,8 @@ import { splitRoute } from '../../model/route/syntax.js';
 import type { MapEntry, MapNode, StackNode } from '../yaml/parse.js';
 
 /**
- * Removes services without an active profile, and secrets and configs that only they use. Those may need files and keys
- * that only `docker compose` supports.
+ * Removes services without an active profile, and the secrets and configs that only these services use. The removed
+ * parts may need files and keys that only `docker compose` supports.
  */
 export function withProfiles(tree: MapNode, active: ReadonlySet<string>): MapNode {
   const services = [...entriesOf(tree, 'services')];
@@ -36,8 +36,8 @@ function entriesOf(node: StackNode, key: string): ReadonlyMap<string, MapEntry> 
 }
 
 /**
- * "*" activates every profile, as in docker compose. In a template, a profile name with a variable may match any
- * profile.
+ * "*" activates every profile, as in docker compose. If variables are not interpolated, a profile name with a variable
+ * may match any profile.
  */
 function isActive(service: StackNode, active: ReadonlySet<string>): boolean {
   const profiles = itemsOf(service, 'profiles');

@@ -21,14 +21,14 @@ import { includeKeys } from '../schema/reuse.js';
 export interface ParsedFile {
   name: string;
   tree: MapNode;
-  /** Whether the file has several documents. Each is treated like a file. */
+  /** Whether the file has several YAML documents. Each document is treated like a file. */
   isPart: boolean;
 }
 
 export class ModelReader {
-  /** Every file that was read, with extended and included ones. Errors quote their lines. */
+  /** Every file that was read, including extended and included files. Errors quote their lines. */
   readonly files: StackFile[] = [];
-  /** Variables without a value or a default, each with its first use. */
+  /** Variables without a value or a default, each with the position of its first use. */
   readonly unset = new Map<string, Position>();
   /** Extended files, by path. */
   readonly #opened = new Memory<Extender>();
@@ -54,9 +54,11 @@ export class ModelReader {
     });
   }
 
-  /** Merges the files. `including`: the absolute paths of the files that led to these. */
+  /**
+   * Merges the files. `includeChain`: the absolute paths of the files that have included these files, to detect cycles.
+   */
   read(files: readonly ParsedFile[], including: readonly string[] = []): MapNode | undefined {
-    // Each file is first combined with its own includes, so that its services can extend included ones, and a later
+    // Each file is first combined with its own includes, so that its services can extend included services, and a later
     // file can change them. `!reset` and `!override` remove earlier includes.
     const lastReset = files.findLastIndex(({ tree }) => tree.entries.get('include')?.value.tag !== undefined);
     const [first, ...others] = files.map((file, index) => {
@@ -73,7 +75,7 @@ export class ModelReader {
       : interpolateTree(tree, { problems, warnings, stored, unset: this.unset, budget: this.#budget });
   }
 
-  /** Reads another file that `node` names. Reports a problem if that fails. */
+  /** Reads a file that `node` refers to. Reports a problem if that fails. */
   #file(path: string, node: StackNode): StackFile | undefined {
     const name = shownPath(path);
     try {
@@ -96,7 +98,7 @@ export class ModelReader {
     return withEntry(tree, { ...services, value: { ...services.value, entries: new Map(entries) } });
   }
 
-  /** An extended file has its own folder, but uses the variables of the file that names it. */
+  /** An extended file has its own folder, but uses the variables of the file that refers to it. */
   readonly #open: OpenServices = (path, node) => {
     const { env } = node.origin;
     const known = this.#opened.get(env, path);

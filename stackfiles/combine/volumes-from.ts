@@ -1,7 +1,7 @@
 /**
  * Replaces `volumes_from` by the mounts that it stands for, so that all later steps see only `volumes`. The rules are
- * the engine's: a later source overrides an earlier one, the service's own mounts override both, and `rw` does not make
- * a read-only mount writable.
+ * the engine's: a later source service overrides an earlier one, the service's own mounts override both, and `rw` does
+ * not make a read-only mount writable.
  */
 import { whyMissing, withDependency } from '../dependencies.js';
 import type { ProblemCode } from '../problems.js';
@@ -33,7 +33,7 @@ class Rewrite {
     this.#context = context;
   }
 
-  /** `takers`: the services that get their mounts through this one. */
+  /** Resolves the service `key`. `dependents`: the services that inherit their mounts through it, to detect cycles. */
   resolve(key: string, takers: readonly string[]): void {
     const { volumes_from: written, ...own } = this.services[key] ?? {};
     if (!written) return;
@@ -46,7 +46,10 @@ class Rewrite {
     this.services[key] = inOrder({ ...service, ...(volumes.length > 0 && { volumes }) });
   }
 
-  /** Gives the source its final mounts. Returns false if `key` cannot take them. */
+  /**
+   * Resolves the mounts of the service `source` first. Reports a problem and returns false if `key` cannot inherit
+   * them.
+   */
   #prepare(key: string, source: string, takers: readonly string[]): boolean {
     const path = `services.${key}.volumes_from`;
     const at = this.#project.source.places.get(path) ?? { file: '', line: 1, column: 1 };
@@ -77,13 +80,16 @@ class Rewrite {
     return volumes.map((mount) =>
       this.#changed(mount, {
         ...(isReadOnly && { read_only: true }),
-        // Only the image of the source fills a new volume.
+        // Only the image of the source service may populate a new volume.
         ...(mount.type === 'volume' && { volume: { ...mount.volume, nocopy: true } }),
       }),
     );
   }
 
-  /** An anonymous volume belongs to one container. With a name, other tasks can mount it, and are placed beside it. */
+  /**
+   * An anonymous volume belongs to one container. Once the volume has a name, other tasks can mount it, and are placed
+   * on its node.
+   */
   #named(mount: MountConfig, service: string): MountConfig {
     if (mount.type !== 'volume' || mount.source !== undefined) return mount;
     const preferred = `${service}${targetOf(mount).replaceAll('/', '.')}`.replace(/[^\w.-]/g, '-');
@@ -93,6 +99,7 @@ class Rewrite {
     return this.#changed(mount, { source });
   }
 
+  /** Returns a changed copy of the mount, with the same source position. */
   #changed(mount: MountConfig, change: MountConfig): MountConfig {
     const changed = { ...mount, ...change };
     const place = this.#context.itemPlaces.get(mount);

@@ -1,15 +1,15 @@
 /**
- * `container_name` and the aliases of `links` are DNS names for `docker compose`, and files rely on that. So a service
- * of a stack has them too, beside its own name, in the networks that the stack creates. In other networks, another
- * stack may use the name.
+ * With `docker compose`, `container_name` and the aliases of `links` are DNS names, and stack files rely on that. So a
+ * service gets these names as additional aliases, but only in the networks that its stack creates. In other networks,
+ * another stack may use the same name.
  */
 import { isAlias } from '../../model/service/names-and-paths.js';
 import type { Project } from '../project.js';
 import type { ServiceConfig } from '../schema/service.js';
 
 /**
- * Returns the additional names of each service, by its key. A name that another service has as its key or alias is left
- * to that service. A name that two services claim is given to neither.
+ * Returns the additional DNS names of each service, by service key. A name that another service has as its key or alias
+ * is left to that service. A name that two services claim is given to neither.
  */
 export function otherNames({ services }: Project): ReadonlyMap<string, readonly string[]> {
   const taken = new Set(Object.entries(services).flatMap(([key, service]) => [key, ...aliasesOf(service)]));

@@ -52,7 +52,10 @@ export function convertContainer(service: ServiceConfig, project: Project, stack
   };
 }
 
-/** A specification cannot tell an empty list from none, so `[""]` turns the entry point off, as for the engine. */
+/**
+ * A specification cannot distinguish an empty list from an absent one. So `[""]` turns the entry point off, as it does
+ * in the engine.
+ */
 export const convertEntrypoint = ({ entrypoint }: ServiceConfig): string[] =>
   entrypoint?.length === 0 ? [''] : (entrypoint ?? []);
 
@@ -138,7 +141,7 @@ function convertUlimits(ulimits: ServiceConfig['ulimits'] = {}): UlimitInput[] {
 
 function convertDeviceRequest(request: DeviceRequest): DeviceRequestInput {
   const { driver = '', count, device_ids = [], capabilities, options = {} } = request;
-  // Without a count and names, the request means all matching devices (Compose Deploy Specification, devices).
+  // Without `count` and `device_ids`, the request means all matching devices (Compose Deploy Specification, devices).
   const all = count === 'all' || (count === undefined && device_ids.length === 0);
   return {
     driver,

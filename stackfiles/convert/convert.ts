@@ -62,6 +62,10 @@ export function convert(written: Project, stack: string): StackSpecs {
   };
 }
 
+/**
+ * Lists, by service name, which of `update_config` and `rollback_config` set an `order`. Defaults must not override
+ * these.
+ */
 function chosenOrders({ services }: Project, stack: string): [name: string, chosen: RolloutField[]][] {
   return Object.entries(services).flatMap(([key, { deploy }]) => {
     const chosen = ROLLOUTS.filter((which) => deploy?.[which]?.order !== undefined);
@@ -127,7 +131,10 @@ function convertAutoscale(wanted: Deploy['x-autoscale']): AutoscaleInput | null 
   return wanted ? { min: wanted.min, max: wanted.max, cpu_percent: wanted.cpu } : null;
 }
 
-/** Restarts the task if it fails. `restart: "no"` prevents that, and so do newer defaults (deploy/defaults.ts). */
+/**
+ * For a service that runs once, such as a migration: restarts its task only if it fails. `restart: "no"` prevents even
+ * that, and so do the defaults of newer clusters (deploy/defaults.ts).
+ */
 function runningOnce(spec: ServiceSpecInput, { restart }: ServiceConfig): ServiceSpecInput {
   const restart_policy = { condition: restart === 'no' ? 'none' : 'on_failure' } as const;
   return { ...spec, task_template: { ...spec.task_template, restart_policy } };
@@ -163,7 +170,7 @@ function convertTask(service: ServiceConfig, deploy: Deploy, project: Project, s
   };
 }
 
-/** If the file has no number, a service or job keeps its scale (see StackSpecs). */
+/** If the file sets no number of replicas, a service or job keeps its current scale (see `StackSpecs`). */
 function convertMode(mode: Deploy['mode'] = 'replicated', replicas: number | undefined): ServiceModeInput {
   switch (mode) {
     case 'replicated':
@@ -180,7 +187,8 @@ function convertMode(mode: Deploy['mode'] = 'replicated', replicas: number | und
 }
 
 /**
- * Whether the service updates itself automatically. Nobody sees such an update fail, so the default is to roll it back.
+ * Whether the service updates itself automatically. Nobody watches such an update, so by default it is rolled back if
+ * it fails.
  */
 const isUnwatched = ({ mode, 'x-auto-update': schedule = '' }: Deploy): boolean =>
   schedule !== '' && mode !== 'replicated-job' && mode !== 'global-job';
@@ -204,7 +212,10 @@ const conditions = {
   service_completed_successfully: 'completed',
 } as const;
 
-/** A migration is of use only when it has succeeded, so the short form waits for that too. */
+/**
+ * A dependency on the job of `x-pre-deploy` always waits for its completion, also in the short form: a migration is
+ * only useful once it has succeeded.
+ */
 function convertDependencies(
   { depends_on = {} }: ServiceConfig,
   { services }: Project,
@@ -219,7 +230,7 @@ function convertDependencies(
     .sort((a, b) => (a.service < b.service ? -1 : 1));
 }
 
-/** The service's own keys (`cpus`, `mem_limit` …) repeat those of `deploy.resources`, or supply missing ones. */
+/** The service-level keys (`cpus`, `mem_limit` …) apply where `deploy.resources` has no value. */
 function convertResources(service: ServiceConfig): ResourceRequirementsInput {
   const { limits, reservations } = service.deploy?.resources ?? {};
   const { memswap_limit: memoryAndSwap, mem_swappiness } = service;
@@ -268,7 +279,8 @@ function convertRestart(
     return { condition: condition === 'on-failure' ? 'on_failure' : (condition ?? 'any'), ...rest };
   }
   if (restart === undefined) return null;
-  // Exit code 0 is the end, as it is for a job anyway. A server that crashes comes back: nobody may be there to start it.
+  // With "no", a task that exits with 0 is not restarted, like that of a job. A server that crashes is restarted
+  // anyway, since nobody may be there to start it.
   if (restart === 'no') return mode?.endsWith('-job') ? null : { condition: 'on_failure' };
   const [name, attempts = '0'] = restart.split(':');
   return name === 'on-failure' ? { condition: 'on_failure', max_attempts: Number(attempts) } : { condition: 'any' };

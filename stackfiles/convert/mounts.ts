@@ -55,6 +55,7 @@ function volumeOptions(volume: MountConfig['volume']): VolumeOptionsInput | null
   return { no_copy: volume.nocopy ?? false, subpath: volume.subpath ?? '', labels: volume.labels ?? {} };
 }
 
+/** Returns the labels and the driver of a volume that the stack creates, as opposed to an external volume. */
 function ownVolume(volume: VolumeConfig, labels: Readonly<Record<string, string>>, stack: string): VolumeOptionsInput {
   const { driver, driver_opts } = volume;
   const configured = driver !== undefined || driver_opts !== undefined;

@@ -1,6 +1,5 @@
 /**
- * Networks of a project: those that a stack creates, and those that its services join (docker/cli,
- * cli/compose/convert).
+ * Converts the networks that a stack creates, and the attachments of its services (docker/cli, cli/compose/convert).
  */
 import type { NetworkAttachmentConfigInput } from '../../proto/gen/swarm/v1/NetworkAttachmentConfig.js';
 import type { NetworkSpecInput } from '../../proto/gen/swarm/v1/NetworkSpec.js';
@@ -22,7 +21,8 @@ export function networkKeysOf({ networks = {}, network_mode }: ServiceConfig): s
 }
 
 /**
- * Returns "host" or "none" if the service's tasks are in that network of their node. The mesh cannot reach ports there.
+ * Returns "host" or "none" if the service's tasks are in that network of their node. The routing mesh cannot reach
+ * ports there.
  */
 export function meshlessNetwork(service: ServiceConfig, { networks }: Project): string | undefined {
   const external = networkKeysOf(service).map((key) => networks[key]?.external && (networks[key].name ?? key));
@@ -49,7 +49,7 @@ export function networkName(network: NetworkConfig | undefined, key: string, sta
 
 function networkSpec(network: NetworkConfig, name: string, stack: string): NetworkSpecInput {
   const { driver = 'overlay', driver_opts = {}, ipam } = network;
-  // As in Compose, so that one variable can turn IPv6 off.
+  // IPv6 subnets are ignored without `enable_ipv6`, as in Compose, so that one variable can turn IPv6 off.
   const configs = (ipam?.config ?? []).filter(({ subnet }) => network.enable_ipv6 || !subnet?.includes(':'));
   return {
     name,
@@ -69,9 +69,9 @@ export interface ServiceNames {
 }
 
 /**
- * Returns the service's networks, sorted by name: names stand for ids here (see StackSpecs). In each network, except
- * those of the engines, the service has its short name as an alias. In networks of the stack, it also has its other
- * names.
+ * Returns the service's network attachments, sorted by name. `target` is a name here, which the plan replaces by an id.
+ * The service's key is an alias in each network, except in the engine's built-in networks. In networks that the stack
+ * creates, the service also gets its `extraAliases`.
  */
 export function convertAttachments(
   service: ServiceConfig,

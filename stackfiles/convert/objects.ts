@@ -28,7 +28,10 @@ export function checkContents(project: Project, problems: Problems): void {
   }
 }
 
-/** Returns no data for an external secret, or for one that cannot be read. `checkContents` reports that. */
+/**
+ * Returns an empty buffer for an external secret, or for a secret that cannot be read. `checkContents` reports the
+ * latter.
+ */
 export function secretData(project: Project, key: string): Buffer {
   const definition = project.secrets[key];
   return definition && !definition.external
@@ -105,7 +108,10 @@ function content(
   return data;
 }
 
-/** Sorts the references by name, so that their order in the file never restarts a service. */
+/**
+ * Converts the secrets that a service mounts. Sorts them by name, so that their order in the file never restarts the
+ * service.
+ */
 export function convertSecretGrants(
   grants: readonly GrantConfig[],
   project: Project,

@@ -1,4 +1,7 @@
-/** Finds the volumes for which the method `postgres` works and loses nothing. In doubt it finds none, since `stop` always works. */
+/**
+ * Finds the PostgreSQL data volumes that the backup method `postgres` (base backups and WAL archiving) can back up
+ * without losing anything. A doubtful volume is left out, since the method `stop` always works.
+ */
 import { postgresMajorOf, postgresVolumeOf } from '../../model/image/postgres.js';
 import { isExecOff } from '../../model/labels.js';
 import { isWithin } from '../../model/volume/shadows.js';
@@ -14,7 +17,7 @@ import { runnersOf, whyUntracked } from './volume-policies.js';
 
 const MAJOR_MIN = 13;
 
-/** Returns the key of the database's service, by the key of its volume. */
+/** Returns the key of each database's service, by the key of its volume. */
 export function postgresVolumes(project: Project): Map<string, string> {
   const found = Object.entries(project.services).flatMap(([key, written]): [string, string][] => {
     const service = fillPlainValues(written, project);
@@ -56,7 +59,7 @@ export function isSingle({ deploy = {}, scale }: ServiceConfig): boolean {
   return mode === 'replicated' && replicas <= 1 && !deploy['x-autoscale'];
 }
 
-/** The method runs commands in the task, and its WAL receiver connects from another node. */
+/** The method `postgres` runs commands in the task, and its WAL receiver connects from another node. */
 const isReachable = (service: ServiceConfig, project: Project): boolean =>
   !isExecOff(service.deploy?.labels ?? {}) && hasOverlay(service, project);
 

@@ -6,21 +6,21 @@ import type { Project } from '../project.js';
 
 const SUFFIX = '-pre-deploy';
 
-/** Returns the name of the job. It works for keys and for full names. */
+/** Returns the name of the service's job. `service` may be a key in the stack file, or a full name. */
 export const preDeployName = (service: string): string => `${service}${SUFFIX}`;
 
-/** Returns the key of the service whose job has this name. Undefined: there is no such job. */
+/** Returns the key of the service whose pre-deploy job has this name, or undefined if there is no such job. */
 export function ownerOfJob(services: Project['services'], name: string): string | undefined {
   const key = name.slice(0, -SUFFIX.length);
   return name.endsWith(SUFFIX) && services[key]?.['x-pre-deploy'] ? key : undefined;
 }
 
-/** Other labels of a service may tell a proxy to send requests to it. */
+/** The labels that the job inherits. Other labels of the service could tell a proxy to send requests to the job. */
 const SHARED_LABELS: readonly string[] = [STACK_LABEL, STACK_IMAGE_LABEL, EXEC_LABEL];
 
 /**
- * Returns the service and its job. The job runs when its specification changes, so it gets nothing that changes without
- * a new version, such as the number of replicas.
+ * Returns the service and its job. The job runs whenever its specification changes. So it inherits no setting that
+ * changes without a new version of the service, such as the number of replicas.
  */
 export function withPreDeploy(service: ServiceSpecInput, command: string[]): ServiceSpecInput[] {
   const { name = '', labels = {} } = service;

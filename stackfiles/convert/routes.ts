@@ -7,9 +7,9 @@ import type { ServiceConfig } from '../schema/service.js';
 import { objectName } from './objects.js';
 
 /**
- * Returns the routes of `x-route` and of the label, as the managers will store them. `x-route` names a secret by its
- * key, and the label by its name in the cluster, since Docker's clients pass it on as it is. Throws INVALID_ROUTE for
- * the label.
+ * Returns a service's HTTP routes, from `x-route` and from the route label, as the managers will store them. `x-route`
+ * refers to a secret by its key in the stack file. The label uses the secret's name in the cluster, since Docker's
+ * clients pass labels on unchanged. Throws INVALID_ROUTE if the label is invalid.
  */
 export function convertRoutes({ deploy = {}, ports = [] }: ServiceConfig, project: Project, stack: string): Route[] {
   const nameOf = (key: string): string => objectName(project.secrets[key], key, stack);

@@ -1,8 +1,9 @@
 import type { Project } from '../project.js';
 
 /**
- * Returns the services that Compose starts only once: others wait for their successful end, and the file requests no
- * restarts. If the migration of a database were started again after each success, it would never be complete.
+ * Returns the keys of the services that Compose starts only once, such as database migrations: other services wait for
+ * their successful completion, and the file requests no restarts. If such a service were restarted after each success,
+ * it would never be complete.
  */
 export function servicesThatRunOnce({ services }: Pick<Project, 'services'>): ReadonlySet<string> {
   const awaited = Object.values(services).flatMap(({ depends_on = {} }) =>

@@ -1,4 +1,7 @@
-/** What the top-level `x-backup` gives to services and volumes. The managers choose `stop` for all other volumes. */
+/**
+ * Applies the top-level `x-backup`, which backs up the whole stack as backup sets, to services and volumes. For volumes
+ * that get no policy here, the managers choose the method `stop`.
+ */
 import { setsToKeep } from '../../model/stack/backup.js';
 import { makeBackupRetention } from '../../proto/blank.js';
 import type { StackBackupPolicyInput } from '../../proto/gen/swarm/v1/StackBackupPolicy.js';
@@ -29,7 +32,10 @@ export function convertStackBackup(
   };
 }
 
-/** Completes the volumes' own policies, and gives one to the data of PostgreSQL. Their backups are made with the sets. */
+/**
+ * Fills the volumes' own backup policies with the stack's defaults, and gives PostgreSQL's data volumes the method
+ * `postgres`. The policies have no schedule by default, since these backups are made with the stack's backup sets.
+ */
 export function withStackDefaults(project: Project): Project {
   if (!project.backup) return project;
   const { to = '', keep, timeout = 0 } = project.backup;
@@ -43,6 +49,7 @@ export function withStackDefaults(project: Project): Project {
   return { ...project, volumes: Object.fromEntries(volumes) };
 }
 
+/** Returns the names of the volumes that get the method `postgres` although the files do not ask for it. */
 export const inferredBackups = (project: Project, stack: string): string[] =>
   [...postgresVolumes(project).keys()]
     .filter((key) => project.volumes[key]?.['x-backup'] === undefined)

@@ -1,4 +1,8 @@
-/** Gives a service the references to the stored variables that it uses. */
+/**
+ * Connects services to stored variables: values that the cluster keeps for a stack. Specifications contain placeholders
+ * for them, which nodes fill in. A plain variable can be read here; a sealed variable is secret, and only tasks get its
+ * value.
+ */
 import { fillDecidingValues } from '../../model/variables/deciding-values.js';
 import { fillPlaceholders, variablesNamedBy, variablesOfPayload } from '../../model/variables/placeholders.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
@@ -15,7 +19,10 @@ export const referenceTo = (
   in_files: boolean,
 ): VariableReference => ({ name, secret_id, secret_name, in_files });
 
-/** Returns the service for a rule that reads its command or environment. What is left of placeholders is sealed. */
+/**
+ * Returns the service with the values of plain variables, for rules that inspect its command or environment. The
+ * remaining placeholders are those of sealed variables.
+ */
 export function fillPlainValues(service: ServiceConfig, { source: { stored } }: Project): ServiceConfig {
   if (stored.isEmpty) return service;
   const { command, environment = {} } = service;
@@ -29,7 +36,10 @@ export function fillPlainValues(service: ServiceConfig, { source: { stored } }: 
   };
 }
 
-/** The same for a specification. The result is only for reading, since a node would interpret the values. */
+/**
+ * Fills in the placeholders of a specification. The result must not be deployed, since a node would interpret templates
+ * and placeholders in the values.
+ */
 export function fillServiceTexts(spec: ServiceSpec, findValue: (name: string) => string | undefined): ServiceSpec {
   const { container_spec: container } = spec.task_template;
   const { env, command, args, healthcheck } = container;
@@ -44,7 +54,10 @@ export function fillServiceTexts(spec: ServiceSpec, findValue: (name: string) =>
   return { ...spec, task_template: { ...spec.task_template, container_spec } };
 }
 
-/** `key`: that of the service in the files. `payloads`: the stack's secrets and configs. */
+/**
+ * Adds references to the stored variables that the service uses. `key`: the service's key in the stack file.
+ * `payloads`: the stack's secrets and configs.
+ */
 export function withStoredVariables(
   spec: ServiceSpecInput,
   key: string,
@@ -60,7 +73,7 @@ export function withStoredVariables(
     config: written.configs.map(({ config_name }) => config_name),
   };
   const inFiles = payloads.filter(({ kind, name }) => granted[kind].includes(name)).flatMap(variablesOfPayload);
-  // A value that is filled in keeps its reference, by which a rollback restores it.
+  // A variable keeps its reference even if its value is inlined, so that a rollback can restore it.
   const variables = [...new Set([...variablesNamedBy(written), ...inFiles])]
     .sort()
     .flatMap((name) => source.stored.get(name) ?? [])

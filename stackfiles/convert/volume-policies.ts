@@ -12,7 +12,7 @@ import type { BackupConfig } from '../schema/volume-policy.js';
 import { volumeName } from './mounts.js';
 import { servicesThatRunOnce } from './runs-once.js';
 
-/** `key`: that of the service. */
+/** `key`: the service's key in the stack file. */
 export function convertVolumePolicies(key: string, project: Project, stack: string): VolumePolicyInput[] {
   const policies = new Map<string, VolumePolicyInput>();
   for (const volumeKey of volumeKeysOf(project.services[key] ?? {}).sort()) {
@@ -38,7 +38,10 @@ export const volumeKeysOf = ({ volumes = [] }: ServiceConfig): string[] =>
 export const hasCommands = (backup: BackupConfig): boolean =>
   methodOf(backup).runsInTask ?? (backup.before ?? backup.after) !== undefined;
 
-/** Returns the services that mount the volume and keep running, so that a command can run in their tasks. */
+/**
+ * Returns the keys of the services that mount the volume and keep running, so that a backup command can run in their
+ * tasks.
+ */
 export function runnersOf(volumeKey: string, project: Project): string[] {
   const once = servicesThatRunOnce(project);
   return Object.entries(project.services).flatMap(([key, service]) => {
@@ -47,6 +50,10 @@ export function runnersOf(volumeKey: string, project: Project): string[] {
   });
 }
 
+/**
+ * Returns why the cluster cannot track which node has the volume's data, as backups and standbys require. Returns
+ * undefined if it can.
+ */
 export function whyUntracked({ name = '', driver = 'local', driver_opts }: VolumeConfig): string | undefined {
   if (driver !== 'local' || driver_opts) return UNTRACKED.driver;
   return lastingName(name, firstTaskOf(makeServiceSpec({}))) === undefined ? UNTRACKED.name : undefined;

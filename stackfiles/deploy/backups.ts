@@ -1,4 +1,7 @@
-/** What the plan of a stack with a top-level `x-backup` must ask the cluster. */
+/**
+ * The planning steps for a stack with a top-level `x-backup` that need to query the cluster. The backup method
+ * `postgres` runs commands in the database's task and archives its WAL. The fallback method `stop` pauses the tasks.
+ */
 import { SwarmError, swarmError } from '../../lib/errors.js';
 import { formatSpan } from '../../lib/format.js';
 import { limits } from '../../lib/limits.js';
@@ -15,7 +18,10 @@ import type { Service } from '../../proto/types.js';
 import type { StackSpecs } from '../stack-specs.js';
 import type { Context } from './context.js';
 
-/** In a cluster that forbids exec, databases stay with the method `stop`, unless the files ask for another. */
+/**
+ * If the cluster forbids exec, drops the inferred method `postgres`, so that databases use `stop`. Methods that the
+ * files ask for stay.
+ */
 export async function withFeasibleBackups(
   { cluster, call }: Context<'getCluster'>,
   wanted: StackSpecs,
@@ -32,8 +38,8 @@ export async function withFeasibleBackups(
 }
 
 /**
- * A database that a sealed variable hides gets the method `stop`. Throws VARIABLE_SEALED if that would end its WAL
- * archive, or rule out its standby.
+ * A sealed (secret) variable can keep the planner from recognizing a database, which then gets the method `stop`.
+ * Throws VARIABLE_SEALED if that would end the database's WAL archiving, or rule out its standby.
  */
 export function checkDatabasesRecognized(stack: string, wanted: StackSpecs, stored: readonly Service[]): void {
   const archived = stored.flatMap(({ spec }) => listArchivedVolumes(spec));
@@ -54,7 +60,10 @@ export function checkDatabasesRecognized(stack: string, wanted: StackSpecs, stor
   }
 }
 
-/** After the loss of a cluster, a deploy is the obvious step, but it would serve empty data. */
+/**
+ * Warns on a stack's first deploy if its target has backups from another cluster. After the loss of a cluster, a deploy
+ * is the obvious step, but the stack would start with empty data.
+ */
 export async function otherClusterWarnings(
   { cluster, call, clock }: Context<'getCluster' | 'listBackupSets'>,
   { stack, wanted }: { stack: string; wanted: StackSpecs },

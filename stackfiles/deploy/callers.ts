@@ -1,4 +1,7 @@
-/** Finds the services of a stack that others call, also through an address in a config or in a file of the project. */
+/**
+ * Finds out whether other services of a stack call a service, also through a host name in a config or in an uploaded
+ * project file.
+ */
 import { buffer } from 'node:stream/consumers';
 import { limits } from '../../lib/limits.js';
 import { callsService, namesHost } from '../../model/disruption/callers.js';
@@ -26,7 +29,10 @@ export async function isCalledInStack(service: ServiceSpec, stack: StackContents
   return false;
 }
 
-/** Returns the text of a small fileset. A larger one has code or data. */
+/**
+ * Returns the text of a small fileset (one uploaded file or folder). A larger fileset holds code or data rather than
+ * settings, and is skipped.
+ */
 async function readSettings(fileset: LocalFileset): Promise<string> {
   const entries = [...parseManifest(fileset.manifest).values()];
   const size = entries.reduce((sum, entry) => sum + (entry.kind === 'file' ? entry.size : 0), 0);

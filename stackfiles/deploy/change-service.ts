@@ -5,15 +5,15 @@ import type { Service, ServiceSpec } from '../../proto/types.js';
 import { encodeConsent, type DataConsent } from './consent.js';
 
 /**
- * An update in progress writes its status to the service from time to time. A few attempts are enough to get in
- * between.
+ * An update in progress writes its status to the service from time to time, which causes version conflicts. A few
+ * attempts are enough to win that race.
  */
 const TRIES_MAX = 5;
 
 /**
- * Updates a service that was read before. Retries if only its status has changed since, or settings that the managers
- * change themselves. Throws OUT_OF_DATE if another user has changed the specification, and OUTCOME_UNKNOWN if no answer
- * came.
+ * Updates a service with optimistic concurrency. Retries on a conflict if only the status has changed since `original`
+ * was read, or settings that the managers change themselves. Throws OUT_OF_DATE if another user has changed the
+ * specification, and OUTCOME_UNKNOWN if no response came.
  */
 export async function changeService(
   { cluster, call }: ClusterAccess<'getService' | 'updateService'>,
@@ -38,8 +38,8 @@ export async function changeService(
 }
 
 /**
- * Returns `spec` with the changes that the managers made between `read` and `present`: they count each run of a
- * schedule, and autoscaling sets the number of replicas.
+ * Returns `spec` with the changes that the managers made between `original` and `current`: each scheduled run
+ * increments `force_update`, and autoscaling sets the number of replicas.
  */
 function followed(spec: ServiceSpec, read: ServiceSpec, present: ServiceSpec): ServiceSpec {
   const runs = read.schedule === '' ? 0 : present.task_template.force_update - read.task_template.force_update;
@@ -51,6 +51,6 @@ function followed(spec: ServiceSpec, read: ServiceSpec, present: ServiceSpec): S
   };
 }
 
-/** Whether the service has changed since it was read, also if that is the cause of OUTCOME_UNKNOWN. */
+/** Whether the error is a version conflict, or an OUTCOME_UNKNOWN that a version conflict has caused. */
 const isOutOfDate = (error: unknown): boolean =>
   hasCode(error, 'OUT_OF_DATE') || (error instanceof Error && hasCode(error.cause, 'OUT_OF_DATE'));

@@ -1,4 +1,7 @@
-/** Stores variables, and plans the revision that brings them to the stack's services. */
+/**
+ * Implements `swarm stack env set`, `rm` and `import`: changes the variables that the cluster stores for a stack, and
+ * plans the revision that rolls the new values out to its services.
+ */
 import { swarmError } from '../../lib/errors.js';
 import { someOf } from '../../lib/some-of.js';
 import { nameSuggestion } from '../../lib/suggestion.js';
@@ -29,18 +32,18 @@ import { readStoredVariables } from './variables.js';
 
 export interface VariablesRequest extends Omit<SetStackVariablesRequest, 'dry_run'> {
   checkout?: Checkout | undefined;
-  /** No service changes. */
+  /** Only stores the values, and changes no service. */
   isStaged?: boolean | undefined;
-  /** An import may change values that the stack has. */
+  /** Allows an import to overwrite existing values. */
   mayReplace?: boolean | undefined;
 }
 
 export interface PlannedVariables {
-  /** It has no operations if no service changes. */
+  /** The plan has no operations if no service changes. */
   planned: Planned;
   /** The name of the release. */
   message: string;
-  /** The variables that no service has afterwards. */
+  /** The changed variables that no service uses afterwards. */
   unused: string[];
   stored: VariableList;
 }
@@ -48,7 +51,7 @@ export interface PlannedVariables {
 const STILL_READABLE =
   'earlier revisions, stopped tasks and the timeline still have these values. Change a password that their readers must not know';
 
-/** Changes nothing. Throws the error with which the change would be refused. */
+/** A dry run of the change. Throws the error with which the change would be refused. */
 export async function previewVariables(
   context: Context,
   request: VariablesRequest,
@@ -59,7 +62,8 @@ export async function previewVariables(
     if (!names.includes(ref))
       throw swarmError('NOT_FOUND', { kind: 'variable', ref }, { suggestion: nameSuggestion(ref, names) });
   const preview = await planWith(context, request, before, await storeVariables(context, request, true));
-  // Another visibility makes a new version too, but replaces no value.
+  // Switching between plain and sealed also creates a new version, but replaces no value. So the check for replaced
+  // values keeps the visibility.
   const set = request.set.map((setting) => ({ ...setting, visibility: 'as_before' as const }));
   const stored =
     request.imported_file === '' ? preview.stored : await storeVariables(context, { ...request, set }, true);
@@ -67,7 +71,7 @@ export async function previewVariables(
   return { ...preview, before };
 }
 
-/** The caller carries out the plan. Until then, the values are staged. */
+/** Stores the variables, and returns the plan. Services keep their old values until the caller executes that plan. */
 export async function commitVariables(context: Context, request: VariablesRequest): Promise<PlannedVariables> {
   const before = await readStoredVariables(context, request.stack);
   return planWith(context, request, before, await storeVariables(context, request, false));
@@ -115,11 +119,12 @@ async function planWith(
     isMigration(specs, spec.name) &&
     isSameVersion(current.spec, spec) &&
     !spec.task_template.container_spec.variables.some(({ name }) => names.includes(name));
-  // After a rollback, the schema may be newer than the migration. After a failure, it may be half changed.
+  // These migrations must not run again. After a rollback, the schema may be newer than the migration. After a failure,
+  // the schema may be half changed.
   const skipped = pairs
     .filter(({ current, spec }) => current.run_skipped || isUnrelatedFailure(current, spec))
     .map(({ spec }) => spec.name);
-  // The revision judges all services, so that it cannot make a failed release count as good.
+  // The revision covers all services, so that it cannot make a failed release count as successful.
   const operations =
     failed?.name === message || all.some(({ action }) => action === 'update')
       ? all.map((one) => (skipped.includes(one.name) ? one : takingUpAgain(one)))
@@ -150,6 +155,7 @@ async function planWith(
   };
 }
 
+/** Warns about variables that an import has computed from a variable that now changes. */
 function describeStaleDerivations(
   { set }: VariablesRequest,
   before: VariableList,
@@ -163,7 +169,10 @@ function describeStaleDerivations(
   });
 }
 
-/** A slip, such as the import of a developer's file, must not cost a password. Throws VARIABLE_DIFFERS. */
+/**
+ * Throws VARIABLE_DIFFERS if an import or a generated value would replace a value in use. A mistake, such as the import
+ * of a developer's file, must not destroy a password.
+ */
 function checkNothingReplaced(
   { stack, set, imported_file, checkout, mayReplace }: VariablesRequest,
   before: VariableList,

@@ -25,13 +25,16 @@ export type DeployMethod =
   | 'resolveImage'
   | 'watch';
 
-/** `cluster` is a manager in this process, or a client of one. Aborting `call.signal` interrupts every wait. */
+/**
+ * `cluster` is a manager in this process, or a client of a remote manager. Aborting `call.signal` interrupts every
+ * wait.
+ */
 export interface Context<Method extends DeployMethod = DeployMethod> extends ClusterAccess<Method> {
   clock: Clock;
   random: Random;
   /**
-   * Another way to interrupt, which is subscribed only while tasks are watched. A command catches Ctrl-C then, and lets
-   * it end the process at all other times.
+   * Registers a second source of interrupts, only while tasks are being watched. The CLI catches Ctrl-C during that
+   * time, and otherwise lets it end the process.
    */
   onInterrupt?: (listener: () => void) => Cancel;
 }
@@ -42,30 +45,35 @@ export interface UnresolvedImage {
   reason: string;
   /** Whether the request contained the caller's credentials. */
   withAuth: boolean;
-  /** Whether all services with this image already have a digest of it, which they keep. */
+  /** Whether all services with this image are already pinned to a digest of it, which they keep. */
   isKept?: boolean;
 }
 
-/** Plain data, which contains neither credentials nor the data of secrets. */
+/** A progress event of a deploy. It is plain data, and contains neither credentials nor the data of secrets. */
 export type Progress =
   | { type: 'images-unresolved'; images: UnresolvedImage[] }
   /** The managers have accepted the plan, and nothing is changed yet. */
   | { type: 'checked'; warnings: readonly string[]; downtimes: readonly ServiceDowntime[] }
-  /** As in `Plan`. */
+  /** Services of the stack that are no longer in its files, and keep running. */
   | { type: 'orphans'; services: readonly string[] }
-  /** The deploy gets no revision, so it stops if the command does. */
+  /** The deploy is not stored as a revision that the leader executes, so it stops if the command does. */
   | { type: 'no-revision'; why: string }
   /** The upload of a file or folder of the project begins. */
   | { type: 'sending-files'; path: string }
-  /** The conversion of folders to volumes is in a new phase. */
+  /** The conversion of host folders to volumes has entered a new phase. */
   | { type: 'converting'; conversion: FolderConversion }
   /** An operation of the plan begins. */
   | { type: 'step'; step: Step }
-  /** The next service takes over a port, which a rollback of these services would need. */
+  /**
+   * The next service takes over a port from these services. It waits for their updates, since their rollback would need
+   * the port.
+   */
   | { type: 'waiting-for-port'; services: string[] }
-  /** A removed network has the name of a new one, until its last tasks have stopped. */
+  /** A new network waits for its name, which a removed network holds until its last tasks have stopped. */
   | { type: 'waiting-for-network'; why: string }
-  /** An unused secret or config could not be removed. `isUnknown`: no answer came, so it may be gone. */
+  /**
+   * An unused secret or config could not be removed. `isUnknown`: no response came, so the removal may have succeeded.
+   */
   | { type: 'not-removed'; kind: ObjectKind; name: string; why: string; isUnknown: boolean };
 
 export type Report = (progress: Progress) => void;

@@ -16,7 +16,10 @@ export async function createNetwork(
   return (await afterRemovedNetworks(context, report, () => context.cluster.createNetwork({ spec }, context.call))).id;
 }
 
-/** If a removed network in the way still has tasks, this reports it and waits: `docker stack rm` does not wait for them. */
+/**
+ * Calls `create`, and retries while a conflicting network is still being removed. A removed network exists until its
+ * tasks have stopped, and `docker stack rm` does not wait for that.
+ */
 export async function afterRemovedNetworks<Answer>(
   { call, clock }: Pick<Context, 'call' | 'clock'>,
   report: Report,

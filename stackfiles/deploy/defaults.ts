@@ -1,4 +1,6 @@
-/** Completes the services of a stack by the swarm's defaults, so that plans, histories and Docker's clients show them. */
+/**
+ * Writes the cluster's defaults into the services of a stack, so that plans, histories and Docker's clients show them.
+ */
 import { hasDefault } from '../../model/defaults.js';
 import { completeOrders, suitsStartFirst } from '../../model/disruption/default-order.js';
 import { fillPlaceholders, variablesOfPayload } from '../../model/variables/placeholders.js';
@@ -21,7 +23,10 @@ export async function withSwarmDefaults(
   return hasDefault(cluster, 'migration_tries_once') ? { ...ordered, services: withOneTry(ordered) } : ordered;
 }
 
-/** As in Compose. A second try may meet a schema that the first has half changed. */
+/**
+ * Turns off the restarts of failed migrations, as in Compose. A second attempt could find a schema that the first has
+ * half changed.
+ */
 const withOneTry = ({ services, retriedMigrations = [] }: StackSpecs): ServiceSpecInput[] =>
   services.map((spec) =>
     retriedMigrations.includes(spec.name ?? '')
@@ -29,6 +34,7 @@ const withOneTry = ({ services, retriedMigrations = [] }: StackSpecs): ServiceSp
       : spec,
   );
 
+/** Chooses between `start-first` and `stop-first` for the services whose files set no update order. */
 export async function withDefaultOrders(
   wanted: StackSpecs,
   cluster: Cluster,
@@ -45,7 +51,7 @@ export async function withDefaultOrders(
   const stack = { services, configs, filesets };
   const completed: ServiceSpecInput[] = [];
   for (const [at, spec] of services.entries()) {
-    // Files are only read if the answer matters.
+    // The search for callers reads files, so it only runs if its result matters.
     const dependsOnCallers = suitsStartFirst(spec, { cluster, isCalled: true }) && !suitsStartFirst(spec, { cluster });
     const facts = { cluster, isCalled: dependsOnCallers && (await isCalledInStack(spec, stack)) };
     const orders = owners.has(spec.name) ? {} : completeOrders(spec, wanted.chosenOrders?.[spec.name] ?? [], facts);

@@ -5,8 +5,9 @@ import type { Context } from './context.js';
 import { waitForEnd } from './wait.js';
 
 /**
- * Waits until those `removed` services that depend on `next` have no running tasks. They may need `next` for a clean
- * shutdown, as in `docker compose down`. The time is limited. Returns whether the wait was interrupted.
+ * Before `next` is removed, waits until the `removed` services that depend on it have no running tasks, or until a
+ * timeout. They may need `next` for a clean shutdown, as in `docker compose down`. Returns whether the wait was
+ * interrupted.
  */
 export async function waitForDependents(
   context: Context<'watch'>,

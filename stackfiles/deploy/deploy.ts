@@ -1,4 +1,8 @@
-/** Carries out a plan, until all its services are stored. The caller then waits for their tasks. */
+/**
+ * Executes a plan, until all its services are stored. The caller then waits for their tasks.
+ * Normally the services are submitted as one revision, which the leader applies even if the client exits. If the
+ * cluster keeps no revisions, or the stack is too large for one, the client applies the changes itself.
+ */
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
 import { checkRollbackWithinAvailable } from '../../model/revision/rollback-within.js';
 import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
@@ -17,23 +21,26 @@ import { changeStepByStep } from './step-by-step.js';
 export type Deployed = {
   /** The specifications of the plan, as they were sent. */
   specs: ServiceSpec[];
-  /** A wait was interrupted. Without a revision, the rest of the plan is not done. */
+  /** A wait was interrupted. Without a revision, the rest of the plan has not been executed. */
   interrupted: boolean;
 } & (
   | {
-      /** The leader decides how the deploy ends: see `followRevision`. */
+      /** The leader decides whether the deploy succeeds: see `followRevision`. */
       revision: StackRevision;
-      /** False if it has ended before that, or waits for a promotion. */
+      /**
+       * Whether all services have their new specifications. False if the revision has ended before that, or waits for
+       * the promotion of canaries.
+       */
       isStored: boolean;
     }
   | {
       revision: null;
-      /** To be judged by `waitForServices`. */
+      /** The caller passes these services to `waitForServices`. */
       services: { id: string; name: string }[];
     }
 );
 
-/** The managers check the whole plan first, so that they refuse it before the first change. */
+/** The managers validate the whole plan first, so that an invalid plan is refused before the first change. */
 export async function deploy(
   context: Context,
   planned: Planned,
@@ -53,7 +60,7 @@ export async function deploy(
   return deployed;
 }
 
-/** Changes nothing. Throws the error with which a deploy would be refused. */
+/** Validates the plan without changing anything. Throws the error with which a deploy would be refused. */
 export async function checkPlan(
   context: Context,
   planned: Planned,
@@ -77,7 +84,7 @@ function checkNeedsNoRevision(
   if (rollbackOnFailure) throw swarmError('DEPLOY_NEEDS_REVISION', { what: '--rollback-on-failure', why });
   if (plan.setVariables) throw swarmError('DEPLOY_NEEDS_REVISION', { what: '--set-env', why });
   if (plan.converted) throw swarmError('DEPLOY_NEEDS_REVISION', { what: '--convert-folders', why });
-  // The command could not keep an old migration from running.
+  // Without a revision, the client could not keep an old migration from running again.
   if (plan.restores !== undefined) throw swarmError('DEPLOY_NEEDS_REVISION', { what: 'stack rollback', why });
 }
 
@@ -122,7 +129,9 @@ async function byLeader(
   return { specs, interrupted: false, revision, services };
 }
 
-/** Reports each operation when the leader has carried it out, and what the next one waits for. */
+/**
+ * Returns a listener that reports each operation once the leader has applied it, and what the next operation waits for.
+ */
 function stepReporter(operations: readonly ServiceOperation[], report: Report): (progress: FollowProgress) => void {
   let told = 0;
   let toldWait = -1;

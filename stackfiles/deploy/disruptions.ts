@@ -1,4 +1,7 @@
-/** Finds out what visitors have noticed of a change. */
+/**
+ * Counts the HTTP requests that a change has disrupted. The proxies hold requests while a service restarts, and count
+ * how many were held and how many were lost.
+ */
 import { sleep, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { servedRoutes } from '../../model/route/hosts.js';
@@ -7,7 +10,7 @@ import type { Disruption } from '../../proto/gen/swarm/v1/Disruption.js';
 import type { Service } from '../../proto/types.js';
 import type { Context } from './context.js';
 
-/** The last held request is sent at the limit, and then needs its answer. */
+/** A proxy releases the last held request after `route_release_ms`. Its response then needs some more time. */
 const ANSWERS_WAIT_MAX: Millis = limits.route_release_ms + 5_000;
 const COUNT_EVERY: Millis = 500;
 
@@ -15,16 +18,16 @@ export interface DisruptedRequests {
   service: string;
   held: number;
   lost: number;
-  /** Whether held requests have no answer yet, and so are in neither count. */
+  /** Whether some held requests have no response yet, and so are in neither count. */
   hasWaiting: boolean;
-  /** The number of proxies that are too old to count, or have not answered. */
+  /** The number of proxies that are too old to count requests, or have not responded. */
   uncounted: number;
 }
 
 /**
- * Begins to count the held and lost requests of these services, without delaying the change. The returned function
- * waits for the answers to held requests, and gives the services that have had any since then.
- * Managers that cannot tell give none.
+ * Starts counting the held and lost requests of these services, without delaying the change. The returned function
+ * waits for the responses to held requests, and returns the services with disruptions since the start. The list is
+ * empty if the managers cannot provide counts.
  */
 export function watchDisruptions(
   { cluster, call, clock }: Context<'countDisruptions'>,

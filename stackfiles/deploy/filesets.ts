@@ -1,4 +1,7 @@
-/** The project files of a plan: what they change, and how they get to the managers. */
+/**
+ * Previews and uploads the project files of a plan. A fileset is one bind-mounted file or folder of the project,
+ * identified by its digest. The managers store it, and nodes copy it for tasks or merge it into a volume.
+ */
 import { swarmError } from '../../lib/errors.js';
 import { newId } from '../../lib/id.js';
 import { limits } from '../../lib/limits.js';
@@ -16,7 +19,10 @@ import type { Context, Report } from './context.js';
 const mountsOf = (spec: ServiceSpec | null | undefined): readonly ProjectMount[] =>
   spec?.task_template.container_spec.project_mounts ?? [];
 
-/** Adds to the plan which files change, and which changes a volume will not get. `folders`: those of a rollback's target. */
+/**
+ * Adds to the plan which files change, and warns about changes that will not reach a volume. `folders`: for a rollback,
+ * the folder versions of the target revision.
+ */
 export async function withFileChanges(
   { cluster, call }: Context<'previewFileset'>,
   plan: Plan,
@@ -74,7 +80,10 @@ export async function withFileChanges(
   };
 }
 
-/** Resolves when a majority of the managers has the plan's filesets. Throws FILESET_MISSING for one that nobody has. */
+/**
+ * Uploads the missing filesets, and resolves when a majority of the managers has all that the plan needs. Throws
+ * FILESET_MISSING if neither the managers nor this machine have a fileset.
+ */
 export async function sendFilesets(
   context: Context<'commitFilesets' | 'uploadFileset'>,
   { stack, operations }: Plan,
@@ -87,7 +96,7 @@ export async function sendFilesets(
   if (digests.length === 0) return;
   const { missing } = await cluster.commitFilesets({ stack, digests, assembled_manifest: Buffer.alloc(0) }, call);
   const sent = missing.flatMap((digest) => filesets.find((one) => one.digest === digest) ?? []);
-  // A data folder needs its fileset only before its first task.
+  // A data folder, whose content tasks write, needs its fileset only before its first task.
   const isLost = ({ digest, is_data }: ProjectMount): boolean =>
     !is_data && missing.includes(digest) && !sent.some((one) => one.digest === digest);
   if (mounts.some(isLost)) throw swarmError('FILESET_MISSING', { stack });

@@ -1,4 +1,4 @@
-/** Follows a revision that the leader carries out. Changes nothing. */
+/** Watches a stack revision (one stored deploy) while the leader applies it. Changes nothing. */
 import { nanosToMillis, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { Judge } from '../../model/convergence/judge.js';
@@ -11,31 +11,36 @@ import { WaitNotes } from './wait-notes.js';
 import type { Waited } from './wait.js';
 import { watchUntil } from './watch.js';
 
-/** How far a revision is. */
+/** The progress of a revision. */
 export interface DeployState {
   /** Undefined: the stack was removed, and its history with it. */
   revision: StackRevision | undefined;
-  /** The revision that rolls it back after its failure. */
+  /** The revision that rolls this revision back, if it has failed. */
   rollback: StackRevision | undefined;
-  /** The services that it has changed so far, and their verdicts in the same order. */
+  /**
+   * The names of the services that the revision has changed so far, and their convergence verdicts in the same order.
+   */
   names: string[];
   verdicts: Verdict[];
 }
 
+/** `standing`: the revision's current state. `reconnecting`: the watch is disconnected, and the wait continues. */
 export type FollowProgress = ({ type: 'standing' } & DeployState) | { type: 'reconnecting'; obstacle: Obstacle };
 
 interface Following {
   revision: StackRevision;
   /**
-   * `stored`: only until all services have their specifications. `ended`: until it has ended, or canaries wait for a
-   * promotion. `over`: also through that wait.
+   * When to stop waiting:
+   * - `stored`: when all services have their specifications.
+   * - `ended`: when the revision has ended, or its canaries wait for a promotion.
+   * - `over`: only when the revision has ended.
    */
   until: 'stored' | 'ended' | 'over';
-  /** As in `Case`. */
+  /** The specifications that the deploy wants. A rollback that leads to one of them counts as a success. */
   deployed?: readonly ServiceSpec[];
 }
 
-/** Waits for the revision. The leader decides how it ends; the verdicts show why. */
+/** Waits for the revision. The leader decides whether it succeeds; the verdicts only show why. */
 export async function followRevision(
   context: Context<'watch'>,
   { revision: started, until, deployed = [] }: Following,
@@ -47,7 +52,7 @@ export async function followRevision(
   let judging: { key: string; judge: Judge } | undefined;
   const judge = (seen: Observed): Millis | undefined => {
     notes.see(seen);
-    // A stack that was removed and deployed again counts from 1 again.
+    // Revision numbers restart at 1 if a stack is removed and deployed again, so the creation time is compared too.
     const stored = seen.revisions.get(number);
     const revision = stored?.created_at === created_at ? stored : undefined;
     const next = seen.revisions.get(number + 1);
@@ -65,7 +70,7 @@ export async function followRevision(
     const isUndone = revision?.state === 'failed' && revision.rollback_on_failure;
     standing = { revision, rollback: isUndone ? next : undefined, names, verdicts };
     report({ type: 'standing', ...standing });
-    if (isUndone && !next) return undefined; // it comes with the same commit
+    if (isUndone && !next) return undefined; // the rollback is in the same commit
     if (!revision || !isUnderWay(revision) || (until === 'stored' && revision.state !== 'applying')) return 0;
     const phases = new Set(verdicts.map(({ phase }) => phase));
     return until !== 'over' && phases.has('awaits_promotion') && !phases.has('failed') ? holdMs : undefined;

@@ -1,4 +1,7 @@
-/** Hands the changes of a plan's services to the managers, in one request. */
+/**
+ * Submits the service changes of a plan to the managers in one request. They store it as a revision, which the leader
+ * applies.
+ */
 import { Backoff } from '../../lib/backoff.js';
 import { sleep, type Nanos } from '../../lib/clock.js';
 import { hasCode } from '../../lib/errors.js';
@@ -16,7 +19,7 @@ import { obstacleOf } from './obstacle.js';
 
 export interface DeployOptions extends DataConsent {
   rollbackOnFailure?: boolean;
-  /** How long after the deploy a fault still rolls it back. It implies `rollbackOnFailure`. */
+  /** How long after the deploy a detected fault still triggers a rollback. Implies `rollbackOnFailure`. */
   rollbackWithin?: Nanos;
   /** The name of the release. */
   message?: string;
@@ -24,12 +27,13 @@ export interface DeployOptions extends DataConsent {
   timeout?: Nanos;
 }
 
-/** The pauses between them add up to more than a restart of the daemon and an election take. */
+/** The backoff between this many attempts adds up to more than a daemon restart and an election take. */
 const TRIES_MAX = 12;
 
 /**
- * Returns the revision that carries out the plan, or null if nothing is to do. `isOwn`: it was made for this plan, and
- * is not an equal one that was under way. Throws STACK_TOO_LARGE, DEPLOY_OVERTAKEN and other refusals.
+ * Returns the revision that executes the plan, or null if there is nothing to do. `isOwn` is false if an equal revision
+ * was already in progress, and is returned instead. Throws STACK_TOO_LARGE, DEPLOY_OVERTAKEN and other errors of the
+ * managers.
  */
 export async function handOver(
   context: Context<'deployStack'>,
@@ -39,7 +43,8 @@ export async function handOver(
 ): Promise<{ revision: StackRevision | null; isOwn: boolean }> {
   const wanted = operations.filter((one) => one.action !== 'remove');
   checkStackSize({ stack: plan.stack, services: wanted.map(({ spec }) => spec) });
-  // The leader may have changed services for an earlier deploy since they were read. That is no reason to refuse.
+  // During an earlier deploy, the leader may have changed services since they were read. That must not cause a
+  // conflict, so versions are only checked if no deploy was in progress.
   const wasQuiet = !revisions.some(isUnderWay);
   const request: DeployStackRequest = {
     stack: plan.stack,
@@ -68,7 +73,7 @@ export async function handOver(
   return { revision, isOwn: revision?.request_id === request.id };
 }
 
-/** Repeats a request that got no answer. Its id keeps it from taking effect twice. */
+/** Retries a request whose outcome is unknown. The request's id makes it idempotent. */
 async function send(
   { cluster, call, clock, random }: Context<'deployStack'>,
   request: DeployStackRequest,

@@ -1,3 +1,4 @@
+/** Reads the revisions of a stack: the stored versions to which a rollback can return. */
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
 import type { ObjectName } from '../../proto/gen/swarm/v1/ObjectName.js';
 import type { RevisionNeeds } from '../../proto/gen/swarm/v1/RevisionNeeds.js';
@@ -5,9 +6,9 @@ import type { StackRevision } from '../../proto/types.js';
 import type { Context } from './context.js';
 
 export interface History {
-  /** The oldest first. */
+  /** Oldest first. */
   revisions: StackRevision[];
-  /** What was removed with the stack, and a rollback can create again. */
+  /** The secrets, configs and networks that were removed with the stack, and that a rollback can create again. */
   recoverable?: ObjectName[];
   /** Set if the cluster keeps no revisions: the reason, and what to do. */
   unavailable?: string;
@@ -30,7 +31,7 @@ export async function readHistory(
   }
 }
 
-/** Returns the revisions of a stack that has some. Otherwise throws NO_HISTORY. */
+/** Returns the revisions of a stack. Throws NO_HISTORY if it has none. */
 export async function keptRevisions(context: Context<'listStackRevisions'>, stack: string): Promise<StackRevision[]> {
   return existingRevisions(await readHistory(context, stack), stack);
 }
@@ -47,7 +48,10 @@ export function revisionNumbered(revisions: readonly StackRevision[], stack: str
   throw swarmError('STACK_REVISION_NOT_FOUND', { stack, number, kept: revisions.map((one) => one.number).join(', ') });
 }
 
-/** A manager of an earlier release keeps no revisions, so they need nothing. */
+/**
+ * Returns the secrets, configs and images that stored revisions refer to. A manager of an earlier release keeps no
+ * revisions, so the result is empty there.
+ */
 export async function readRevisionNeeds({ cluster, call }: Context<'getRevisionNeeds'>): Promise<RevisionNeeds> {
   try {
     return await cluster.getRevisionNeeds({}, call);

@@ -1,5 +1,5 @@
 /**
- * Warnings about images whose digest is not known. There is one for each registry that does not answer, however many
+ * Warnings about images whose digest could not be resolved. An unreachable registry gets one warning, however many
  * services use it.
  */
 import { wantsLogin } from '../../lib/registry-refusal.js';
@@ -44,7 +44,7 @@ function textOf(group: readonly [UnresolvedImage, ...UnresolvedImage[]], neverPu
   return `${what}, so nodes may run different versions.${login} ${remedy}`;
 }
 
-/** Returns the end of a network error. Before it are the steps on the way. */
+/** Returns the last part of a chained network error ("a: b: c"), which is its root cause. */
 const lastOf = ({ reason }: UnresolvedImage): string => reason.slice(reason.lastIndexOf(': ') + 1).trim();
 /** Returns the engine's error without the image and the URL that it begins with. */
 const causeOf = ({ reason }: UnresolvedImage): string =>

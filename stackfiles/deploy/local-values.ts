@@ -1,4 +1,8 @@
-/** Compares the values of the machine that deploys with the stored ones, which take precedence. */
+/**
+ * Compares the variables in the deploying machine's shell and env files with those that the cluster stores for the
+ * stack. The stored values take precedence, so a difference is reported. The value of a sealed (secret) variable cannot
+ * be read, and is compared through the managers.
+ */
 import { messageOf } from '../../lib/errors.js';
 import { groupBy } from '../../lib/group-by.js';
 import { limits } from '../../lib/limits.js';
@@ -15,7 +19,10 @@ import { previewSettings, readStoredVariables } from './variables.js';
 
 type StoredByName = ReadonlyMap<string, StoredVariable>;
 
-/** Returns warnings. Throws VARIABLE_CONFLICT, unless the swarm has earlier defaults. */
+/**
+ * Returns warnings. Throws VARIABLE_CONFLICT if the shell contradicts a stored value, unless the cluster still has the
+ * defaults of an earlier release.
+ */
 export async function checkLocalValues(
   context: Context,
   stack: string,
@@ -41,7 +48,7 @@ export async function checkLocalValues(
   const setNames = settings.map(({ name }) => name);
   const conflicts: ShellValue[] = [];
   for (const local of differing) {
-    // Nothing tells whether the import had the same value.
+    // The variable itself is not stored, so it is unknown whether the import saw the same value.
     if (local.origin === 'shell' && !stored.has(local.name) && !setNames.includes(local.name))
       warnings.push(
         `${local.name} of the shell does not change ${someOf(local.dependents)}, which the import has built from it. "--set-env NAME=VALUE" changes a stored value`,
@@ -70,8 +77,9 @@ function isKnownToMatch(local: LocalValue, variable: StoredVariable | undefined)
 }
 
 /**
- * Returns the names of those that have a sealed value's very text. A dry run of `env set` keeps the version of such a
- * variable. So this asks nothing that a caller who may set the variable could not ask anyway.
+ * Returns the names of the sealed variables whose local value equals the stored value. A dry run of `env set` keeps a
+ * variable's version if its value is unchanged. So this reveals nothing that a caller who may set the variable could
+ * not find out anyway.
  */
 async function matchSealedValues(
   context: Context,

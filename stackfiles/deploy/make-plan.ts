@@ -1,4 +1,4 @@
-/** Gathers the input of a plan from the cluster, and makes the plan. Changes nothing. */
+/** Reads the cluster's current state, and computes the plan that deploys a stack. Changes nothing. */
 import { groupBy } from '../../lib/group-by.js';
 import { collect } from '../../lib/listing.js';
 import { assess } from '../../model/convergence/converge.js';
@@ -28,7 +28,7 @@ import { checkLocalValues } from './local-values.js';
 import { checkNothingBlanked, withPresentValues } from './variables.js';
 
 /**
- * Returns the credentials for an image's registry, as PullOptions of a service contain them, or "" if there are none.
+ * Returns the credentials for an image's registry, encoded as in a service's `pull_options`, or "" if there are none.
  */
 export type Credentials = (image: string) => Promise<string>;
 
@@ -39,33 +39,35 @@ export interface DeployRequest {
   prune: boolean;
   /** For which services the registry is asked for a digest. */
   resolveImage: 'always' | 'changed' | 'never';
-  /** The plan is only shown. A new image of Docker Hub is then assumed to have the platforms of the present one. */
+  /** The plan is only shown. A new image on Docker Hub is then assumed to have the platforms of the current image. */
   isDryRun?: boolean;
   credentials: Credentials;
-  /** Those of the project that `wanted` mounts. */
+  /** The project files that the services of `wanted` mount. */
   files?: Omit<ProjectFiles, 'convert'>;
-  /** Variables to store together with the revision. `wanted` was read with their values. */
+  /** Variables to store together with the revision (`--set-env`). `wanted` already reflects their values. */
   settings?: VariableSetting[];
+  /** The values that this machine's shell and env files have for stored variables. */
   localValues?: readonly LocalValue[] | undefined;
-  /** For the revision. */
+  /** What the deploy was made from. It is stored in the revision. */
   sources?: DeploySources;
-  /** The caller's own, which the plan shows first. */
+  /** The caller's own warnings, which the plan shows first. */
   warnings?: readonly string[];
 }
 
+/** A plan, with everything else that is needed to execute it. */
 export interface Planned {
   plan: Plan;
   /** All services of the cluster, in their current state. */
   services: Service[];
   /** The stack's revisions, read before the services. */
   history: History;
-  /** A plan is printed, so credentials are added only when a service is sent. */
+  /** Plans are printed, so credentials are not part of them. They are added when a service is sent. */
   credentials: Credentials;
-  /** What this machine can send of the plan's project files. */
+  /** The project files and folders that this machine can upload. */
   filesets?: readonly LocalFileset[];
   /** Undefined: the plan was not made from files. */
   sources?: DeploySources | undefined;
-  /** A plan is printed, so it has only their names. */
+  /** The variables to store, with their values. Plans are printed, so `plan` has only their names. */
   settings?: VariableSetting[];
 }
 
@@ -123,7 +125,7 @@ export async function makePlan(context: Context, request: DeployRequest, report:
   };
 }
 
-/** Reads all that services refer to, and the services. Configs come without their data. */
+/** Lists all services, networks, secrets and configs of the cluster. Configs come without their data. */
 export async function readObjects({ cluster, call }: Context) {
   const all = { filters: {} };
   const [listed, networks, secrets, configs] = await Promise.all([
@@ -160,8 +162,8 @@ async function matchSecrets(
 }
 
 /**
- * Returns the tasks that use secrets or configs of the stack. These belong to its own services, except for tasks of
- * much older specifications.
+ * Returns the running and ready tasks of the stack's services, whose secrets and configs must stay. Other tasks use the
+ * stack's secrets and configs only if their specifications are much older.
  */
 async function liveTasks({ cluster, call }: Context, stack: string, services: readonly Service[]): Promise<Task[]> {
   const ids = services.filter(({ spec }) => spec.labels[STACK_LABEL] === stack).map(({ id }) => id);
@@ -190,7 +192,10 @@ async function failedMigrations(
   return new Set(jobs.filter(({ id }) => assess(seen, id).phase === 'failed').map(({ spec }) => spec.name));
 }
 
-/** Queries each image once. If a registry does not resolve one, reports that and leaves the image as it is. */
+/**
+ * Resolves each image to a digest, with one query per image. If a registry cannot resolve an image, reports that and
+ * leaves the image as it is.
+ */
 async function resolveImages(
   { cluster, call }: Context,
   { wanted, resolveImage: when, credentials, isDryRun = false }: DeployRequest,

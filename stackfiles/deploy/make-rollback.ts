@@ -1,4 +1,4 @@
-/** Gathers the input of a rollback's plan from the cluster, and makes the plan. Changes nothing. */
+/** Reads the cluster's current state, and computes the plan that rolls a stack back to a revision. Changes nothing. */
 import { swarmError } from '../../lib/errors.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { foldersOf } from '../../model/project/folder-versions.js';
@@ -11,7 +11,10 @@ import { readObjects, type Credentials, type Planned } from './make-plan.js';
 
 export interface RollbackRequest {
   stack: string;
-  /** The number of the revision. Undefined: the last other good one, or the one that served until the stack's removal. */
+  /**
+   * The number of the target revision. Default: the last good revision other than the current one or, for a removed
+   * stack, the revision that served until the removal.
+   */
   to?: number | undefined;
   credentials: Credentials;
 }
@@ -33,7 +36,7 @@ export async function makeRollbackPlan(
   if (!target) throw swarmError('NO_EARLIER_REVISION', { stack });
   if (number === undefined && hasFailed(target))
     throw swarmError('EARLIER_REVISION_FAILED', { stack, number: target.number });
-  // This is what a stack was before its first deploy.
+  // A revision without services is the state before the stack's first deploy.
   if (target.services.length === 0) throw swarmError('REVISION_EMPTY', { stack, number: target.number });
   const { feature_level: level } = await context.cluster.getCluster({}, context.call);
   const plan = await withFileChanges(

@@ -1,4 +1,7 @@
-/** Carries out the operations on networks, secrets and configs. They do no harm if the rest of the plan never follows. */
+/**
+ * Executes a plan's operations on networks, secrets and configs. These operations do no harm if the rest of the plan is
+ * never executed. "Payload" means a secret or a config.
+ */
 import { hasCode, messageOf } from '../../lib/errors.js';
 import { withSuccessors } from '../../model/revision/successors.js';
 import type { RecoverObjectsResponse } from '../../proto/gen/swarm/v1/RecoverObjectsResponse.js';
@@ -12,7 +15,10 @@ import type { Credentials, Planned } from './make-plan.js';
 
 type PayloadOperation = ObjectOperation<'secret'> | ObjectOperation<'config'>;
 
-/** Makes the objects that services need. Returns the operations on services, with the objects' ids and with logins. */
+/**
+ * Creates and updates the objects that services need. Returns the plan's service operations, with the objects' ids and
+ * the registry credentials filled in.
+ */
 export async function prepareObjects(
   context: Context,
   { plan, credentials }: Planned,
@@ -42,7 +48,10 @@ export async function prepareObjects(
   return services;
 }
 
-/** Has the managers create what was removed with the stack, since only they have the secrets. */
+/**
+ * For the rollback of a removed stack: asks the managers to recreate its objects, since only they have the secrets'
+ * data. Returns the new objects by their old ids.
+ */
 async function recover(
   context: Context,
   { stack, restores: revision = 0, recovered }: Plan,
@@ -59,8 +68,9 @@ async function recover(
 }
 
 /**
- * Removes the secrets and configs that the plan has found unused. Those of kept revisions stay. The plan could not know
- * all of them: the managers may have stored the state before this deploy only since.
+ * Removes the secrets and configs that the plan has found unused, except those that a stored revision needs. This is
+ * checked again here, because the managers may have stored the state before this deploy as a revision after the plan
+ * was made.
  */
 export async function removeUnused(context: Context, { operations }: Plan, report: Report): Promise<void> {
   const removals = operations.filter(
@@ -93,7 +103,7 @@ async function performOnPayload(context: Context, operation: PayloadOperation, r
       return operation.current.id;
     case 'remove': {
       const request = { ref: operation.current.id, when_unused: false };
-      // If a service has started to use it meanwhile, it stays until the next deploy.
+      // If a service has started to use the object meanwhile, the object stays until the next deploy.
       await cluster[kind === 'secret' ? 'removeSecret' : 'removeConfig'](request, call).catch((error: unknown) => {
         if (hasCode(error, 'NOT_FOUND')) return;
         const isUnknown = hasCode(error, 'OUTCOME_UNKNOWN');

@@ -1,6 +1,6 @@
 import { SwarmError } from '../../lib/errors.js';
 
-/** Why requests fail for a while. */
+/** The reasons for which requests to the cluster fail temporarily. */
 export type Obstacle = 'daemon-absent' | 'daemon-silent' | 'no-leader' | 'manager-silent';
 
 export const WAITING_FOR: Readonly<Record<Obstacle, string>> = {

@@ -61,7 +61,7 @@ export async function outlookOf(
   };
 }
 
-/** Returns them by the names of the services. */
+/** Returns the predicted impact on each service, by service name. */
 export function serviceOutlooks(forecast: Forecast): Map<string, ServiceOutlook> {
   const places = new Map(forecast.restarted.map((task) => [task.id, placeOf(task, forecast)]));
   return new Map(forecast.previews.map((one) => [one.name, serviceOutlook(one, places)]));
@@ -78,7 +78,9 @@ function serviceOutlook(preview: ServicePreview, places: ReadonlyMap<string, str
   };
 }
 
-/** Returns a task's name and place for people: "shop_web.1 on host-1". A task that waits for a node has no place. */
+/**
+ * Returns a task's name and node, such as "shop_web.1 on host-1". A task that is not scheduled yet has only its name.
+ */
 function placeOf(task: Task, { nodes }: Forecast): string {
   const node = nodes.get(task.node_id);
   return taskName(task) + (task.node_id && ` on ${node ? nodeName(node) : task.node_id}`);

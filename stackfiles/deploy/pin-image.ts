@@ -4,8 +4,8 @@ import type { ServiceSpec } from '../../proto/types.js';
 import { imageWarnings } from './image-warnings.js';
 
 /**
- * Adds the digest and the platforms of its image to the specification of one service. Returns a warning if the registry
- * gives none. Without `auth`, the managers use the login that the service has.
+ * Pins a service's image to its digest, and adds the image's platforms. Modifies `spec`. Returns a warning if the
+ * registry gives no digest. Without `auth`, the managers use the service's stored credentials.
  */
 export async function pinImage(
   { cluster, call }: ClusterAccess<'resolveImage'>,

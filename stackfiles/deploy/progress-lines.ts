@@ -1,4 +1,4 @@
-/** The progress of a deploy in words. */
+/** Formats the progress events of a deploy as lines of text. */
 import { describeDowntime } from '../../model/disruption/words.js';
 import { describeOrphans, progressLine } from '../plan/format.js';
 import type { Progress } from './context.js';

@@ -1,4 +1,4 @@
-/** Returns one service to an earlier specification. */
+/** Rolls one service back to an earlier specification. */
 import { hasCode, swarmError } from '../../lib/errors.js';
 import type { ClusterAccess } from '../../model/cluster-access.js';
 import { keptPolicyWarnings } from '../../model/revision/kept-policies.js';
@@ -9,19 +9,19 @@ import { encodeConsent, type DataConsent } from './consent.js';
 
 export interface ServiceRollback {
   service: Service;
-  /** Of the revision. Undefined: it undoes the last change. */
+  /** The number of the target revision. Undefined: the rollback undoes the last change. */
   number: number | undefined;
-  /** What the service would get. */
+  /** The specification that the service would get. */
   target: ServiceSpec;
-  /** Whether it has the version of this revision already. */
+  /** Whether the service already has the version of that revision. */
   isNeedless: boolean;
-  /** About the policies that do not go back. */
+  /** Warnings about the volume and backup policies, which a rollback does not restore. */
   warnings: string[];
 }
 
 /**
- * Returns no revisions if the cluster keeps none. But with a `number` that is an error, since an older swarmd would
- * ignore the number, and undo the last change.
+ * Returns an empty list if the cluster keeps no revisions. With a `number`, that is an error instead, since an older
+ * swarmd would ignore the number and undo the last change.
  */
 export async function historyForRollback(
   { cluster, call }: ClusterAccess<'listServiceRevisions'>,
@@ -45,7 +45,8 @@ export function planServiceRollback(
   const { spec, previous_spec: previous } = service;
   if (number === undefined) {
     if (!previous) throw swarmError('NO_PREVIOUS_SPEC', { name: spec.name });
-    // A change of policies alone is in the history, but is also written into the previous specification.
+    // A change of only the policies creates a revision, but is also written into `previous_spec`. So the rollback would
+    // not undo it.
     const [before, last] = history.slice(-2).map((revision) => revision.spec);
     const warnings = before && last && differsInPolicies(before, last) ? keptPolicyWarnings([before], [previous]) : [];
     return { service, number, target: previous, isNeedless: false, warnings };
@@ -62,7 +63,8 @@ export function rollBackService(
   { service, number, target }: ServiceRollback,
   consent: DataConsent = {},
 ): Promise<Service> {
-  // The managers ignore the specification. If their answer is lost, it tells the client what to look for.
+  // The managers ignore `spec` in a rollback. If their response is lost, `spec` tells the client which result to check
+  // for.
   const request = {
     ref: service.id,
     version: service.version.index,

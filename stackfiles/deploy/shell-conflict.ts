@@ -1,4 +1,7 @@
-/** Words the refusal of a deploy whose shell contradicts stored variables. Each advice works as it is written. Pure. */
+/**
+ * Builds the error for a deploy whose shell environment contradicts the variables that the cluster stores for the
+ * stack. Each suggested command works exactly as it is printed. Pure.
+ */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { someOf } from '../../lib/some-of.js';
 import { maskedValue } from '../../model/access/passwords.js';
@@ -6,13 +9,14 @@ import type { StoredVariable } from '../../proto/gen/swarm/v1/StoredVariable.js'
 import type { ServiceSpec } from '../../proto/types.js';
 import type { LocalValue } from '../variables/local-values.js';
 
+/** A variable that the shell sets, or that an imported env file computes from variables of the shell (`derived`). */
 export type ShellValue = Extract<LocalValue, { origin: 'shell' | 'derived' }>;
 
 interface ShellConflict {
   stack: string;
   conflicts: readonly ShellValue[];
   stored: ReadonlyMap<string, StoredVariable>;
-  /** The variables that the deploy sets. */
+  /** The names of the variables that the deploy sets with `--set-env`. */
   setNames: readonly string[];
   /** The stack's running services. */
   specs: readonly ServiceSpec[];
@@ -40,7 +44,7 @@ function listRemedies({ stack, conflicts, stored, setNames, specs }: ShellConfli
       `Data may depend on the stored ${someOf(sealed)}, as a database does on its password`,
       `Only to replace the stored values, add "${flags}"`,
     ];
-  // A service has no reference to an empty value, but may need it.
+  // A service has no reference to a variable whose value is empty, but may still need that variable.
   const isNeeded = (name: string): boolean =>
     stored.get(name)?.shape === 'empty' ||
     specs.some(({ task_template }) => task_template.container_spec.variables.some((one) => one.name === name));

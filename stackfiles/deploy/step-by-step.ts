@@ -1,6 +1,6 @@
 /**
- * Changes the services of a plan one after the other, from the command. That is the way for a deploy that can have no
- * revision. Otherwise the leader does the same (manager/services/deploys/steps.ts).
+ * Applies the service changes of a plan from the client, one after the other. This is the fallback for a deploy that
+ * cannot be stored as a revision. Normally the leader does the same work (manager/services/deploys/steps.ts).
  */
 import { hasCode } from '../../lib/errors.js';
 import { isJob } from '../../model/service/mode.js';
@@ -15,7 +15,7 @@ import { waitForServices } from './wait.js';
 
 /**
  * Returns the services that the stack has afterwards, or undefined if a wait was interrupted. Throws the first error of
- * the managers. What was done before it stays, and another deploy does the rest.
+ * the managers. Earlier changes stay in effect, and another deploy applies the rest.
  */
 export async function changeStepByStep(
   context: Context,
@@ -41,6 +41,7 @@ export async function changeStepByStep(
   return services;
 }
 
+/** Waits for the updates of the services that release a port which the next service needs. */
 async function waitForPorts(
   context: Context,
   givers: readonly { id: string; name: string }[],
@@ -62,14 +63,14 @@ async function perform(context: Context, operation: ServiceOperation, consent: D
     return id;
   }
   const { spec } = operation;
-  // Credentials are never shown, so only the managers can tell whether they are new. No task restarts for them, but a
-  // job would run again.
+  // Stored credentials are never returned, so only the managers can tell whether these differ. New credentials restart
+  // no task, but would make a job run again.
   const hasCredentials = spec.task_template.container_spec.pull_options !== null && !isJob(spec);
   if (operation.action === 'update' || hasCredentials) await changeService(context, operation.current, spec, consent);
   return id;
 }
 
-/** Ignores that another user has already removed the object. */
+/** Ignores the error if another user has already removed the object. */
 function unlessGone(error: unknown): void {
   if (!hasCode(error, 'NOT_FOUND')) throw error;
 }

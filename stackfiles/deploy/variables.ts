@@ -1,4 +1,4 @@
-/** What the plan of a deploy does about variables. */
+/** The planning steps of a deploy that concern stored variables: the values that the cluster keeps for a stack. */
 import { hasCode, swarmError } from '../../lib/errors.js';
 import { hasDefault } from '../../model/defaults.js';
 import { sourcesOf } from '../../model/revision/sources.js';
@@ -14,7 +14,7 @@ import { NO_VARIABLES } from '../variables/stored.js';
 import type { Context } from './context.js';
 import type { History } from './history.js';
 
-/** A manager of an earlier release stores none. */
+/** Returns an empty list if the manager is of an earlier release, which stores no variables. */
 export async function readStoredVariables(
   { cluster, call }: Context<'listStackVariables'>,
   stack: string,
@@ -27,13 +27,16 @@ export async function readStoredVariables(
   }
 }
 
-/** Returns the variables as a deploy with these settings leaves them. Changes nothing. */
+/** Returns the variables as they would be after a deploy with these settings. Changes nothing. */
 export const previewSettings = (context: Context, stack: string, set: VariableSetting[]): Promise<VariableList> =>
   set.length > 0
     ? context.cluster.setStackVariables({ stack, set, remove: [], imported_file: '', dry_run: true }, context.call)
     : readStoredVariables(context, stack);
 
-/** A colleague may have set a variable since the files were read, such as during a build. Throws NOT_FOUND. */
+/**
+ * Points the services to the latest versions of their variables. A colleague may have set a variable since the files
+ * were read, such as during a build. Throws NOT_FOUND if a variable is gone.
+ */
 export async function withPresentValues(
   context: Context,
   stack: string,
@@ -54,7 +57,10 @@ export async function withPresentValues(
   return { wanted: { ...wanted, services }, warnings: splitWarnings(services.map(makeServiceSpec), stored) };
 }
 
-/** Throws VARIABLE_UNSET, or returns warnings in a swarm with earlier defaults. */
+/**
+ * Throws VARIABLE_UNSET if the plan would lose a running value because a variable or an env file is missing. In a
+ * cluster with the defaults of an earlier release, returns warnings instead.
+ */
 export async function checkNothingBlanked(
   { cluster, call }: Context,
   plan: Plan,

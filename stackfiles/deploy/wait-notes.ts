@@ -1,4 +1,4 @@
-/** Collects what the managers and the engines have noted about the services that a command waits for. */
+/** Collects the warnings that managers and engines have recorded about the services that a command waits for. */
 import { emptyObserved, type Observed } from '../../model/convergence/observed.js';
 import { nodeName } from '../../model/node/name.js';
 import { isTerminal } from '../../model/task/state.js';
@@ -8,7 +8,7 @@ import type { Task } from '../../proto/types.js';
 
 export class WaitNotes {
   #last = emptyObserved();
-  /** The ids of the tasks that had ended before the wait. */
+  /** The ids of the tasks that were already in a terminal state when the wait began. */
   #past: ReadonlySet<string> | undefined;
 
   see(seen: Observed): void {

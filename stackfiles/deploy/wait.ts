@@ -1,6 +1,7 @@
 /**
- * Waits until services are in the requested state, by the rules in model/convergence. A verdict must hold for a while,
- * because a task may exit as soon as it has started. (Docker waits for the update's monitor time, 5 s.)
+ * Waits until services have converged to their desired state, by the rules in model/convergence. A verdict (the result
+ * for one service) must stay the same for a while, because a task may exit right after its start. (Docker waits for the
+ * update's monitor time, 5 s.)
  */
 import { nanosToMillis, type Millis, type Nanos } from '../../lib/clock.js';
 import { failLate, Judge, timeoutText, type Case } from '../../model/convergence/judge.js';
@@ -14,19 +15,19 @@ import { watchUntil } from './watch.js';
 export type WaitProgress =
   /** The observed state has changed. The verdicts are in the order of `serviceIds`. */
   | { type: 'verdicts'; verdicts: readonly Verdict[] }
-  /** There is no watch, so the last verdicts may be out of date. The wait continues. */
+  /** The watch is disconnected, so the last verdicts may be out of date. The wait continues. */
   | { type: 'reconnecting'; obstacle: Obstacle };
 
 export interface Waited {
   interrupted: boolean;
   /** The last verdicts. Empty if the wait was interrupted before there were any. */
   verdicts: Verdict[];
-  /** What the managers and the engines have noted about the services and their tasks. */
+  /** The warnings that managers and engines have recorded about the services and their tasks. */
   warnings: string[];
 }
 
 export interface Wait extends Case {
-  /** Services that are not done after this time have failed. 0: no limit. */
+  /** Services that have not converged after this time count as failed. 0: no limit. */
   timeout?: Nanos;
 }
 

@@ -1,4 +1,7 @@
-/** Follows services, their tasks and the nodes through one watch, until a judge is satisfied. Changes nothing. */
+/**
+ * Watches services, their tasks and the nodes through one stream, until the caller's condition has held long enough.
+ * Reconnects if the stream breaks. Changes nothing.
+ */
 import { Backoff } from '../../lib/backoff.js';
 import { sleep, type Cancel, type Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
@@ -7,24 +10,27 @@ import type { WatchEvent, WatchEventInput } from '../../proto/gen/swarm/v1/Watch
 import type { Context } from './context.js';
 import { obstacleOf, type Obstacle } from './obstacle.js';
 
-/** Events come in bursts, so the observed state is judged at most this often. */
+/** Events come in bursts, so the observed state is evaluated at most this often. */
 const JUDGE_MS = 50;
-/** Without events, it is judged this often, so that callers can report a wait that lasts. */
+/** Without events, the state is evaluated this often, so that callers can report a long wait. */
 const QUIET_MS = 5_000;
 /** A daemon that restarts is back within seconds. After this many failed connections in a row, the wait ends. */
 const TRIES_MAX = 12;
 
 interface Watch {
-  /** None: all services, or all of `stack`. */
+  /** Empty: all services, or all services of `stack`. */
   serviceIds: readonly string[];
   /** Also follows the revisions of this stack. */
   stack?: string;
-  /** Returns how long the observed state must hold, or undefined if it is not the requested state yet. */
+  /**
+   * Returns how long the observed state must last before the wait ends, or undefined if it is not the desired state
+   * yet.
+   */
   judge: (seen: Observed) => Millis | undefined;
   timeoutMs?: Millis;
-  /** How long there may be no watch while a daemon runs. Default: any time. */
+  /** How long the watch may stay disconnected while a daemon runs. Default: no limit. */
   outageMs?: Millis;
-  /** Called before each new attempt while there is no watch. */
+  /** Called before a reconnection attempt. */
   onBreak?: (obstacle: Obstacle) => void;
 }
 type End = 'done' | 'late' | 'interrupted';
@@ -77,7 +83,7 @@ async function watchWithRetries(context: Context<'watch'>, watch: Watch, signal:
       if (broken === 0) brokenAt = context.clock.monotonic();
       const isTooLong = context.clock.monotonic() - brokenAt > (watch.outageMs ?? Infinity);
       if (obstacle === undefined || absent >= TRIES_MAX || isTooLong) throw error;
-      if (++broken > 1) watch.onBreak?.(obstacle); // most watches are back at once
+      if (++broken > 1) watch.onBreak?.(obstacle); // the first retry usually works
       await sleep(context.clock, backoff.next(), signal);
     }
   }
@@ -118,7 +124,7 @@ function watchOnce(
     };
     const verifyNow = (): void => {
       verify = undefined;
-      if (judge(seen) !== undefined) finish(resolve); // events may have arrived since the last verdict
+      if (judge(seen) !== undefined) finish(resolve); // events may have arrived meanwhile
     };
     const write = (event: WatchEventInput): boolean => {
       if (over.signal.aborted) return true;

@@ -1,4 +1,7 @@
-/** What a deploy of a project would run, with the values that its tasks would get. Pure. */
+/**
+ * Predicts what a deploy of a project would run, with the variable values that its tasks would get, and compares two
+ * such outcomes. The import of an env file uses this to check that it changes nothing. Pure.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { SwarmError } from '../../lib/errors.js';
 import { expandContainerSpec, expandPayload, type TemplateContext } from '../../model/template/template.js';
@@ -18,7 +21,7 @@ import type { Project } from '../project.js';
 import type { StackObject } from '../stack-specs.js';
 
 export interface DeployOutcome {
-  /** With any, the rest is empty. */
+  /** If there are problems, the other fields are empty. */
   problems: readonly Problem[];
   services: ReadonlyMap<string, { spec: ServiceSpec; decisions: ReturnType<typeof describeDecisions> }>;
   /** Networks, secrets, configs and builds, by titles such as "secret key". */
@@ -26,9 +29,9 @@ export interface DeployOutcome {
 }
 
 export interface OutcomeDifference {
-  /** Such as "command of shop_web". */
+  /** Where the outcomes differ, such as "command of shop_web". */
   place: string;
-  /** Absent for texts that may have a sealed value. */
+  /** Absent for settings that may contain the value of a sealed (secret) variable. */
   values?: Pick<Difference, 'old' | 'new'>;
 }
 
@@ -36,11 +39,11 @@ export interface OutcomeInput {
   input: LoadInput;
   stack: string;
   cluster: Cluster;
-  /** The sealed values that are known. The others stay placeholders. */
+  /** The known values of sealed (secret) variables. The other sealed variables stay placeholders. */
   values: ReadonlyMap<string, string>;
 }
 
-/** Any task will do, since both sides of a comparison get the same. */
+/** A dummy task for expanding templates. Its values do not matter, since both sides of a comparison use it. */
 const SOME_TASK: TemplateContext = {
   Service: { ID: 'service', Name: 'service', Labels: {} },
   Node: { ID: 'node', Hostname: 'node', Platform: { Architecture: 'x86_64', OS: 'linux' } },
@@ -88,7 +91,10 @@ export async function predictOutcome(
   }
 }
 
-/** A deploy sends the project's files to the nodes, so their mounts do not keep a service from starting first. */
+/**
+ * A deploy uploads the project's files to the nodes, so their bind mounts do not prevent the update order
+ * `start-first`.
+ */
 function dropProjectMounts(spec: ServiceSpec, { source: { projectPaths } }: Project): ServiceSpec {
   const { container_spec: container } = spec.task_template;
   const mounts = container.mounts.filter(({ source }) => !projectPaths.has(source));
@@ -105,7 +111,7 @@ function fillPayload(payload: StackObject, findValue: (name: string) => string |
   return { ...payload, data, labels: { ...payload.labels, [VARIABLES_LABEL]: '' } };
 }
 
-/** A template may need what only a real task has. Then its text is compared. */
+/** Returns the unexpanded value if a template needs data that only a real task has. */
 function tryTemplate<Value>(written: Value, expand: () => Value): Value {
   try {
     return expand();
@@ -115,7 +121,10 @@ function tryTemplate<Value>(written: Value, expand: () => Value): Value {
   }
 }
 
-/** Another method changes most keys of an `x-backup`, which would bury the one that matters. */
+/**
+ * A changed backup method changes most keys of an `x-backup`. Only the method is reported, since the rest would hide
+ * it.
+ */
 function compareSettings(old: ServiceSpec, next: ServiceSpec): Difference[] {
   const all = serviceDifferences(old, next);
   const methods = all.filter(({ key }) => key.endsWith('.x-backup.method'));
@@ -126,10 +135,10 @@ function compareSettings(old: ServiceSpec, next: ServiceSpec): Difference[] {
   ];
 }
 
-/** The keys of `serviceDifferences` whose texts nodes fill in. */
+/** Matches the settings in which nodes fill in variables. Their values are not shown. */
 const FILLED_KEY = /^(environment|command|entrypoint|healthcheck\.test|task_template)\b/;
 
-/** `before` must have no problems. */
+/** Returns the differences between two outcomes. `before` must have no problems. */
 export function compareOutcomes(before: DeployOutcome, after: DeployOutcome): OutcomeDifference[] {
   if (after.problems.length > 0)
     return after.problems.map(({ file, line }) => ({ place: `${file}:${line} (a deploy would refuse it)` }));

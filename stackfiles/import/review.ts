@@ -1,6 +1,8 @@
 /**
- * Keeps the meaning of a project through the import of an env file. It knows no rule that reads a value: it compares
- * what deploys would do, and searches for the variables that make a difference. Pure.
+ * Checks that importing an env file into the cluster's stored variables does not change what a deploy does. Imported
+ * variables are sealed (secret) by default, so the planner cannot read them; those that it must read have to be plain.
+ * This file knows none of the rules that read values. It compares predicted deploys, and bisects to find the variables
+ * that make a difference. Pure.
  */
 import { resolve } from 'node:path';
 import { someOf } from '../../lib/some-of.js';
@@ -24,10 +26,10 @@ import {
 export interface EnvImport {
   stack: string;
   cluster: Cluster;
-  /** The env file: its path in the project, and the text that is imported, wherever that comes from. */
+  /** The env file's path in the project, and the text that is imported, which may come from elsewhere. */
   file: string;
   text: string;
-  /** By the names of the stored variables, in the order of the file. */
+  /** The imported values by the names of their stored variables, in the order of the file. */
   values: ReadonlyMap<string, string>;
   /** The stack's variables now, and as the import would leave them. */
   before: VariableList;
@@ -35,9 +37,11 @@ export interface EnvImport {
 }
 
 export interface ImportReview {
-  /** The variables that must be plain, and may be. Those in keys that refuse a sealed one are not among them. */
+  /**
+   * The variables that must be plain, and safely can be. Excludes variables in keys that reject a sealed value anyway.
+   */
   plain: string[];
-  /** One for each variable that still makes a difference. None has a sealed value. */
+  /** One warning for each variable that still changes the deploy. No warning contains a sealed value. */
   warnings: string[];
 }
 
@@ -47,7 +51,7 @@ export async function reviewImport(checkout: LoadInput, asked: EnvImport): Promi
   const { file, values, after } = asked;
   const given = { ...asked, input: supplyEnvFile(checkout, asked) };
   const names = [...values.keys()];
-  /** The file is still read, but these variables are stored. */
+  /** Predicts a deploy that still reads the env file, with only these variables stored. */
   const predictPartial = (stored: readonly string[]): Promise<DeployOutcome> =>
     predictOutcome(given, {
       ...after,
@@ -74,7 +78,8 @@ export async function reviewImport(checkout: LoadInput, asked: EnvImport): Promi
       `${problem.file}:${problem.line} has a problem here, so the import cannot check that services get the same as from the file. Compare "swarm stack plan" before the next deploy`,
     );
   else if (compareOutcomes(original, allPlain).length > 0) {
-    // A value can name only earlier ones, so backwards no line that is still read names a stored variable.
+    // A value can refer only to earlier variables. So in reverse order, no line that is still read from the file refers
+    // to a stored variable.
     const culprits = await findCulprits(names.toReversed(), original, predictPartial);
     for (const name of names) {
       const differences = culprits.get(name);
@@ -92,7 +97,7 @@ export async function reviewImport(checkout: LoadInput, asked: EnvImport): Promi
     .filter(({ name, is_plain }) => values.has(name) && !is_plain && !misplaced.has(name))
     .map(({ name }) => name);
   const hasPasswordForm = (name: string): boolean => maskedValue(name, values.get(name) ?? '') !== values.get(name);
-  // If either of two plain variables would do, the later one is chosen.
+  // If making either of two variables plain would suffice, the later one is chosen. So likely passwords come first.
   const ordered = [...sealed.filter(hasPasswordForm), ...sealed.filter((name) => !hasPasswordForm(name))];
   const plain: string[] = [];
   for (const [name, differences] of await findCulprits(ordered, allPlain, predictSealed)) {
@@ -107,7 +112,10 @@ export async function reviewImport(checkout: LoadInput, asked: EnvImport): Promi
   return { plain, warnings };
 }
 
-/** Lets the project find the imported text in the file's place. A secret's file may be only on the machine that deploys. */
+/**
+ * Returns an input that reads the imported text in place of the env file. Unreadable files of secrets get dummy
+ * content, since they may exist only on the machine that deploys.
+ */
 function supplyEnvFile(input: LoadInput, { file, text }: EnvImport): LoadInput {
   const isImported = (path: string): boolean =>
     resolve(input.workingDir ?? '', path) === resolve(input.workingDir ?? '', file);
@@ -139,8 +147,8 @@ function unseal(list: VariableList, names: readonly string[], values: EnvImport[
 }
 
 /**
- * Adds the names in their order, except those with which the outcome differs from `expected`, and returns these. It
- * tries halves, as `git bisect` does, since most variables make no difference.
+ * Adds the names in order, and skips each name that makes the outcome differ from `expected`. Returns the skipped names
+ * with their differences. Bisects like `git bisect`, since most variables make no difference.
  */
 async function findCulprits(
   names: readonly string[],
@@ -164,7 +172,7 @@ async function findCulprits(
   return culprits;
 }
 
-/** Whether the files give the variable to a secret, or to a key or flag with the name of a password. */
+/** Whether the files pass the variable to a secret, or to a key or flag that is named like a password. */
 async function isUsedAsPassword(name: string, given: OutcomeInput, after: VariableList): Promise<boolean> {
   const marker = 'marker0of0the0value';
   const others = [...given.values.keys()].filter((one) => one !== name);

@@ -1,10 +1,13 @@
-/** What a plan says about the backups of its stack. Pure. */
+/** Describes, for a plan, which of the stack's data is backed up and which is not. Pure. */
 import { groupBy } from '../../lib/group-by.js';
 import { dataOfStacks, noBackupNotes } from '../../model/stack/backup-coverage.js';
 import type { Service, Volume } from '../../proto/types.js';
 import type { Plan } from './operations.js';
 
-/** Data without a backup is a warning only under a top-level `x-backup`, whose user expects to have none. */
+/**
+ * Data without a backup is normally a note. With a top-level `x-backup` it is a warning, since the user expects
+ * everything to be covered.
+ */
 export function backupOutlook(
   { stack, operations, restores }: Plan,
   stored: readonly Service[],

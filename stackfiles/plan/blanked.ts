@@ -1,4 +1,7 @@
-/** Finds the running values that a plan would lose because a variable or an env file is missing. Pure. */
+/**
+ * Finds the values of running services that a plan would lose because a variable or an env file is missing on this
+ * machine. Each use of such a missing source is called a gap. Pure.
+ */
 import { isPasswordName, maskedValue } from '../../model/access/passwords.js';
 import { keyOf } from '../../model/words/rows.js';
 import { isVersionOf } from '../../model/stack/payload-versions.js';
@@ -10,7 +13,7 @@ import type { Plan } from './operations.js';
 
 export interface LostValue {
   text: string;
-  /** The files may well mean it, so it never stops a deploy. */
+  /** The loss may be intended, so it only causes a warning, and never stops a deploy. */
   isDoubtful: boolean;
 }
 
@@ -26,7 +29,7 @@ const CAUSES: Record<VariableGap['kind'], (source: string) => string> = {
   'optional file': (path) => `the env file ${path} is missing`,
 };
 
-/** `absent`: the sources that the running release went without too. */
+/** `absent`: the variables and env files that were already missing when the running release was deployed. */
 export function lossesOf(
   { stack, operations }: Plan,
   { gaps = [], configs }: StackSpecs,
@@ -64,17 +67,23 @@ export function lossesOf(
   return [...new Map(losses.map((loss) => [loss.text, loss])).values()];
 }
 
-/** The digest of a project's files is no value of the stack file. */
+/**
+ * Whether `key` is the setting `outer` or a part of it. The digest of project files (".files") does not count, since it
+ * does not come from the stack file.
+ */
 const isWithin = (key: string, outer: string): boolean =>
   key === outer || (key.startsWith(outer) && /^[.[]/.test(key.slice(outer.length)) && !key.endsWith('].files'));
 
-/** A default such as "changeme" is as bad as no password. */
+/**
+ * Whether the missing variable loses the old value. A default such as "changeme" in place of a password counts as a
+ * loss.
+ */
 function isReplaced(difference: Difference, { kind, source, keys }: VariableGap): boolean {
   const hadPassword = isPasswordName(source) || (keys[2] === 'environment' && hasPassword(difference));
   return kind === 'unset' || (hadPassword && !keepsPasswords(difference));
 }
 
-/** Such as a URL of which only the port has changed. */
+/** Whether a URL keeps its credentials, as when only its port has changed. */
 const keepsPasswords = ({ old, new: next }: Difference): boolean => {
   const [login] = /:\/\/\S+@/.exec(old ?? '') ?? [];
   return login !== undefined && next?.includes(login) === true;

@@ -9,7 +9,10 @@ import { noChanges, type Step } from './operations.js';
 
 export type ServiceDiff = Pick<Step, 'action' | 'kind' | 'name' | 'changes' | 'differences'>;
 
-/** Returns the services that differ, sorted by name. Forced restarts and the runs of a schedule are no difference. */
+/**
+ * Returns the services that differ, sorted by name. Ignores `force_update`, which counts forced restarts and scheduled
+ * runs.
+ */
 export function compareStacks(
   old: readonly ServiceSpec[],
   next: readonly ServiceSpec[],
@@ -29,7 +32,7 @@ export function compareStacks(
   });
 }
 
-/** Compares a revision with the one before. Undefined: that one is not kept. */
+/** Compares a revision with its predecessor. Returns undefined if the predecessor is no longer stored. */
 export function changesOfRevision(
   { number, services }: StackRevision,
   history: readonly StackRevision[],

@@ -1,4 +1,4 @@
-/** What a change would do to tasks, in words. */
+/** Describes what a planned change would do to a service's tasks. */
 import { counted } from '../../lib/format.js';
 import { someOf } from '../../lib/some-of.js';
 import { isJob } from '../../model/service/mode.js';
@@ -8,19 +8,22 @@ import type { ServiceSpec } from '../../proto/types.js';
 import type { Operation, Plan } from './operations.js';
 
 export interface ServiceOutlook {
-  /** Tasks that would be replaced, for people: "shop_web.1 on host-1". */
+  /** The tasks that would be replaced, such as "shop_web.1 on host-1". */
   restarts: string[];
-  /** Numbers of tasks: new ones, those that stop without a successor, and those that find no node. */
+  /**
+   * The number of new tasks. `stopped` counts tasks that stop without a replacement, and `unplaced` counts tasks that
+   * fit on no node.
+   */
   created: number;
   stopped: number;
-  /** Restarted tasks that must stop first, because their successors need their place. */
+  /** The number of restarted tasks that must stop first, because their replacements need the room. */
   stoppedFirst: number;
   unplaced: number;
   unplacedReason: string;
 }
 
 export interface Effect {
-  /** `stuck`: tasks would find no place. `note`: no task starts or stops. */
+  /** `stuck`: tasks would fit on no node. `note`: no task starts or stops. */
   kind: 'start' | 'replace' | 'move' | 'stop' | 'stuck' | 'note';
   /** Such as "starts 2 tasks". */
   text: string;
@@ -28,13 +31,13 @@ export interface Effect {
 
 export const tasksText = (count: number): string => counted(count, 'task');
 
-/** `most`: how many tasks are named. */
+/** `maxNames`: how many tasks are listed by name. */
 export function effectsOf(outlook: ServiceOutlook, most = Infinity): Effect[] {
   const { restarts, created, stopped, stoppedFirst, unplaced, unplacedReason } = outlook;
   const effect = (kind: Effect['kind'], count: number, words: (tasks: string) => string): Effect[] =>
     count > 0 ? [{ kind, text: words(tasksText(count)) }] : [];
   return [
-    // `created` also counts the successors of restarted tasks.
+    // `created` also counts the replacements of restarted tasks.
     ...effect('start', created - restarts.length, (tasks) => `starts ${tasks}`),
     ...effect('replace', restarts.length, (tasks) => `restarts ${tasks}: ${someOf(restarts, most)}`),
     ...effect('stop', stoppedFirst, (tasks) => `stops ${tasks} before the successor starts, which needs their place`),
@@ -64,14 +67,17 @@ export function effectsOfOperation(
   return spec ? [...effects, ...policyEffects(spec, operation.current?.spec)] : effects;
 }
 
-/** A service that shares the network of another one restarts with it, even if it has not changed itself. */
+/**
+ * A service that shares another service's network namespace restarts with that service, even if it has not changed
+ * itself.
+ */
 function podEffects({ task_template }: ServiceSpec, outlooks: ReadonlyMap<string, ServiceOutlook>): Effect[] {
   const { network_owner: owner } = task_template;
   const restarts = outlooks.get(owner)?.restarts.length ?? 0;
   return restarts > 0 ? [{ kind: 'replace', text: `restarts with ${owner}, whose network it shares` }] : [];
 }
 
-/** Says what a standby or a method of backups changes in the service, when it begins to. */
+/** Describes how a newly added standby or backup method affects the service, and the removal of a standby. */
 function policyEffects(spec: ServiceSpec, before: ServiceSpec | undefined): Effect[] {
   const textsOf = ({ volumes }: Pick<ServiceSpec, 'volumes'>): string[] =>
     volumes.flatMap(({ backup, standby }) =>

@@ -1,6 +1,6 @@
 /**
- * Plans as text and as JSON. Neither contains credentials or the data of secrets, because the operations do not show
- * them.
+ * Formats plans as text and as JSON. Neither contains credentials or the data of secrets, because the operations do not
+ * show them.
  */
 import { maskedDifferences } from '../../model/access/passwords.js';
 import { describeDowntime, encodeDowntimes } from '../../model/disruption/words.js';
@@ -15,9 +15,11 @@ export interface Outlook {
   services: ReadonlyMap<string, ServiceOutlook>;
   warnings: readonly string[];
   downtimes?: readonly ServiceDowntime[];
-  /** The switches to older data to which a user must agree. They are among the warnings too. */
+  /**
+   * The changes that would give a service older data, which need the user's consent. They are among the warnings too.
+   */
   olderData?: readonly string[];
-  /** For those who read the plan. A deploy does not print them. */
+  /** Notes that only the printed plan shows. A deploy does not print them. */
   notes?: readonly string[];
 }
 
@@ -35,7 +37,7 @@ export interface Detail {
   showPasswords?: boolean | undefined;
 }
 
-/** Renders the whole plan for people: its operations in order, with every setting that changes. */
+/** Renders the whole plan as text: its operations in order, with every setting that changes. */
 export function renderPlan(plan: Plan, outlook: Outlook, detail: Detail = {}): string {
   const { services, warnings, notes = [], downtimes = [] } = outlook;
   const { stack, operations, restores, orphans, setVariables } = plan;
@@ -62,13 +64,13 @@ export const describeOrphans = (names: readonly string[]): string =>
     ? `${names.join()} is not in the file, and stays. --prune removes it`
     : `${names.join(', ')} are not in the file, and stay. --prune removes them`;
 
-/** The keys of labels may have line breaks, which must not pose as further operations. */
+/** Escapes line breaks, since the key of a label could otherwise pose as a further operation. */
 const asLines = (lines: readonly string[]): string =>
   lines.map((line) => `${line.replaceAll('\n', '\\x0a')}\n`).join('');
 
 type Entry = Pick<Step, 'action' | 'kind' | 'name' | 'differences' | 'why' | 'files'>;
 
-/** All services have a copy of the top-level `x-backup`, but a plan shows it once. */
+/** Every service has a copy of the top-level `x-backup`, but a plan shows its changes only once. */
 const isOfStack = ({ key }: Difference): boolean => /^x-backup\b(?!\.excluded)/.test(key);
 
 function withoutStackKeys(entry: Entry): Entry {
@@ -111,7 +113,7 @@ function summary(all: readonly Difference[]): string {
   return [...main.map(setting), ...others].join('; ');
 }
 
-/** Returns the same as JSON, for programs. */
+/** Returns the plan in its JSON form, for scripts. */
 export function planJson({ stack, restores, operations, orphans, setVariables }: Plan, outlook: Outlook): object {
   const { services, warnings, downtimes = [] } = outlook;
   return {
@@ -144,11 +146,11 @@ function extras(operation: Operation, services: Outlook['services']): object {
   }
 }
 
-/** The differences between a revision of a stack and another one. */
+/** The differences between two revisions of a stack. */
 export interface StackDiff {
   stack: string;
   from: number;
-  /** Null: the services as they are now. */
+  /** Null: the stack's current services. */
   to: number | null;
   services: readonly ServiceDiff[];
 }

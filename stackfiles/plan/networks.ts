@@ -1,6 +1,6 @@
 /**
- * Networks of a stack. An existing network is never changed, because containers use it. Docker does the same. If the
- * file differs from it, the plan says so.
+ * Plans the networks of a stack. As in Docker, an existing network is never changed, because containers use it. If the
+ * file differs from the network, the plan reports that.
  */
 import { mapTargets } from '../../model/network/targets.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
@@ -16,12 +16,12 @@ import { networkDifferences } from '../../model/words/differences.js';
 import type { StackNetwork } from '../stack-specs.js';
 
 export class NetworkPlanner {
-  /** Errors for missing external networks. The plan must have none before its first operation. */
+  /** Errors for missing external networks. The plan fails if there are any. */
   readonly missing: SwarmError[] = [];
   readonly #stack: string;
   readonly #wanted: readonly StackNetwork[];
   readonly stored: readonly Network[];
-  /** Network ids by the names in the files. A network that is not created yet has none. */
+  /** Network ids by the names in the files. A network that is not created yet has no entry. */
   readonly #present = new Map<string, string>();
   /** Subnets of existing networks, and those that new networks request. */
   readonly #subnets: { block: Block; name: string }[];
@@ -29,7 +29,7 @@ export class NetworkPlanner {
   constructor(stack: string, wanted: readonly StackNetwork[], stored: readonly Network[]) {
     this.#stack = stack;
     this.#wanted = wanted;
-    // A removed network exists until its last task has ended, but no service can join it.
+    // A removed network exists until its last task has stopped, but no service can join it.
     this.stored = stored.filter((network) => !network.pending_delete);
     this.#subnets = this.stored.flatMap(({ spec, state }) => {
       const configs = state?.ipam.length ? state.ipam : (spec.ipam?.configs ?? []);
@@ -38,8 +38,8 @@ export class NetworkPlanner {
   }
 
   /**
-   * Returns the operations that create the wanted networks, and throws an error for any that cannot exist. Networks
-   * with a subnet come first, because the subnet could otherwise be given to a network that accepts any.
+   * Returns the operations that create the desired networks, and throws if one cannot be created. Networks with an
+   * explicit subnet come first, because that subnet could otherwise be allocated to another network.
    */
   deploy(): NetworkOperation[] {
     const asks = ({ spec }: StackNetwork): boolean => (spec.ipam?.configs ?? []).length > 0;
@@ -99,7 +99,10 @@ export class NetworkPlanner {
     }
   }
 
-  /** Replaces names of networks by ids, if these are known yet. `withIds` of the plan replaces the others. */
+  /**
+   * Replaces the names of existing networks by their ids. `withIds` in plan.ts replaces the others once they are
+   * created.
+   */
   withReferences(spec: ServiceSpec): ServiceSpec {
     return mapTargets(spec, (name) => this.#present.get(name) ?? name);
   }

@@ -1,7 +1,8 @@
 /**
- * Secrets and configs never change, because only some or none of a service's tasks would notice. So each has versions.
- * The first has the same name as in Docker, `<stack>_<key>` or the file's `name`. Changed content becomes the next
- * version, `<name>.v2`. The services that use it switch to that by their own update policy.
+ * Plans the secrets and configs of a stack. Their content is never changed in place, because only some of a service's
+ * tasks would notice, or none. So each has versions. The first version has the same name as in Docker: `<stack>_<key>`,
+ * or the file's `name`. Changed content becomes the next version, `<name>.v2`, and services switch to it according to
+ * their update policy.
  */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { nameSuggestion } from '../../lib/suggestion.js';
@@ -25,7 +26,10 @@ const labels: Row<Record<string, string>> = (all) => [
 export const baseOf = ({ spec }: Pick<Secret | Config, 'spec'>): string => spec.labels[BASE_LABEL] ?? spec.name;
 export const versionOf = ({ spec }: Pick<Secret | Config, 'spec'>): number => Number(spec.labels[VERSION_LABEL] ?? 1);
 
-/** Returns the secrets whose data the managers must compare, because they never reveal it. */
+/**
+ * Returns the stored versions to compare with the files. Only the managers can compare a secret's data, because they
+ * never reveal it.
+ */
 export function secretsToMatch({ secrets }: StackSpecs, stack: string, stored: readonly Secret[]) {
   return secrets
     .filter(({ external }) => !external)
@@ -49,8 +53,8 @@ function versionsOf<Stored extends Secret | Config>(
 }
 
 /**
- * Resolves a name that another stack refers to. It means the newest version, even if the first one, which has that
- * name, does not exist any more. The name of a later version means only that version.
+ * Resolves the name of an external object. The base name means the newest version, even if the first version no longer
+ * exists. The name of a later version means exactly that version.
  */
 function presentVersion<Stored extends Secret | Config>(name: string, stored: readonly Stored[]): Stored | undefined {
   const exact = stored.find(({ spec }) => spec.name === name);
@@ -64,7 +68,7 @@ function presentVersion<Stored extends Secret | Config>(name: string, stored: re
 
 /** Plans the secrets or the configs of a stack. */
 export class ObjectPlanner<K extends ObjectKind> {
-  /** Errors for references to missing objects. The plan must have none before its first operation. */
+  /** Errors for references to missing objects. The plan fails if there are any. */
   readonly missing: SwarmError[] = [];
   readonly #kind: K;
   readonly #stack: string;
@@ -81,7 +85,7 @@ export class ObjectPlanner<K extends ObjectKind> {
   }
 
   /**
-   * Returns the operations that provide the wanted versions. `hasData`: whether a stored version contains the wanted
+   * Returns the operations that provide the desired versions. `hasData`: whether a stored version contains the desired
    * data.
    */
   deploy(hasData: (object: Objects[K]['stored'], wanted: StackObject) => boolean): ObjectOperation<K>[] {
@@ -104,7 +108,8 @@ export class ObjectPlanner<K extends ObjectKind> {
   }
 
   /**
-   * Keeps an existing version. If it is not the newest, it gets the next number, because other stacks use the highest.
+   * Reuses an existing version. If it is not the newest, its label gets the next version number, because other stacks
+   * use the highest.
    */
   #keep(
     current: Objects[K]['stored'],
@@ -146,7 +151,7 @@ export class ObjectPlanner<K extends ObjectKind> {
     return (this.#kind === 'secret' ? makeSecret({ spec }) : makeConfig({ spec })).spec;
   }
 
-  /** Returns the version that a name in the files refers to. */
+  /** Returns the version that a name in the files refers to. Adds an error to `missing` if there is none. */
   present(name: string): { name: string; id: string } {
     const found = this.#present.get(name);
     if (found) return found;
@@ -158,14 +163,14 @@ export class ObjectPlanner<K extends ObjectKind> {
     const code = this.#kind === 'secret' ? 'SECRET_NOT_FOUND' : 'CONFIG_NOT_FOUND';
     this.missing.push(swarmError(code, { name }, { suggestion: near || remedy }));
     const none = { name, id: '' };
-    this.#present.set(name, none); // report each only once
+    this.#present.set(name, none); // report each name only once
     return none;
   }
 
   /**
-   * Returns operations that remove the stack's unused versions: those that neither the files nor `used` (ids) refer to.
-   * Objects that are not in the files at all are removed only with `prune`, like services. Versions of external objects
-   * stay, even if an earlier deploy of this stack created them.
+   * Returns operations that remove the stack's unused versions: those that the files do not refer to, and whose ids are
+   * not in `used`. Objects that are not in the files at all are removed only with `prune`, like services. Versions of
+   * external objects stay, even if an earlier deploy of this stack created them.
    */
   surplus(used: ReadonlySet<string>, prune: boolean): ObjectOperation<K>[] {
     const wanted = new Set(this.#wanted.map(({ name }) => name));

@@ -1,4 +1,4 @@
-/** A plan is data. The same operations are printed and carried out. */
+/** What a deploy or a rollback would do. A plan is data: the same operations are printed and executed. */
 import type { ConvertedFolder } from '../../proto/gen/swarm/v1/ConvertedFolder.js';
 import type { ObjectName } from '../../proto/gen/swarm/v1/ObjectName.js';
 import type {
@@ -16,44 +16,44 @@ import type { Change } from '../../model/words/field-changes.js';
 
 export interface Plan {
   stack: string;
-  /** In the order in which they must be carried out. */
+  /** In execution order. */
   operations: Operation[];
   /** Set for a rollback: the number of the revision that it returns to. */
   restores?: number;
-  /** The names of the jobs and migrations that get their version without a run. */
+  /** The names of the jobs and migrations that get their new specification without running again. */
   skipped?: string[];
-  /** Of a rollback: what was removed with the stack, and is created again first. */
+  /** For a rollback: the objects that were removed with the stack, and are created again first. */
   recovered?: ObjectName[];
-  /** As in DeployStackRequest. */
+  /** The volumes whose deployed project files no manager could provide for the plan. */
   lostFolders?: string[];
-  /** What the nodes copy into volumes before the first service changes. */
+  /** The host folders that nodes copy into volumes before the first service changes (`--convert-folders`). */
   converted?: readonly ConvertedFolder[];
-  /** The names of the stack's services that the files lack, and that keep running. */
+  /** The names of the stack's services that are no longer in the files, and keep running. */
   orphans?: string[];
   /** The names of the variables that are stored together with the revision. */
   setVariables?: string[];
-  /** About the plan as a whole. */
+  /** Warnings about the plan as a whole. */
   warnings?: string[];
 }
 export type Operation = NetworkOperation | ServiceOperation | ObjectOperation<'secret'> | ObjectOperation<'config'>;
 export type Action = 'create' | 'update' | 'unchanged' | 'remove';
 
 interface Described {
-  /** For programs, under the names of `inspect`. */
+  /** The changed fields for scripts, named as in `inspect`. */
   changes: Change[];
-  /** The same for people. */
+  /** The same changes for people, named by their keys in the stack file. */
   differences: Difference[];
 }
 
-/** A change of a service. `current` is the service as it was read. An update applies to that version only. */
+/** A change of a service. `current` is the service as it was read. An update fails if the service has changed since. */
 export type ServiceOperation = Described & {
   kind: 'service';
   name: string;
-  /** What people should know about it. */
+  /** An explanation for the user. */
   why?: string;
-  /** Only its failed run is repeated. */
+  /** The operation only repeats a failed run, and changes no setting. */
   isRetry?: true;
-  /** What its mounts of the project become, and which of their files change. */
+  /** Lines that describe what the service's mounts of project files become, and which files change. */
   files?: string[];
 } & (
     | { action: 'create'; current: null; spec: ServiceSpec }
@@ -83,7 +83,7 @@ export type ObjectOperation<K extends ObjectKind> = Described & {
   kind: K;
   /** The name of this version in the cluster. */
   name: string;
-  /** The reason, for people. Empty if none is needed. */
+  /** An explanation for the user. Empty if none is needed. */
   why: string;
 } & (
     | { action: 'create'; current: null; spec: Objects[K]['spec'] }
@@ -95,7 +95,7 @@ export type ObjectOperation<K extends ObjectKind> = Described & {
 export interface Step extends Described, Pick<Operation, 'action' | 'kind' | 'name'> {
   /** Null for an object that does not exist yet. */
   id: string | null;
-  /** The reason, for people. */
+  /** An explanation for the user. */
   why?: string;
   isRetry?: true;
   files?: string[];

@@ -1,6 +1,6 @@
 /**
- * Determines the operations that bring the cluster to the state in the stack's files. The result is data, and the
- * caller carries it out.
+ * Computes the operations that bring the cluster to the state in the stack's files. The result is data, which the
+ * caller executes.
  */
 import { must } from '../../lib/assert.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
@@ -23,11 +23,11 @@ export interface PlanInput {
   networks: readonly Network[];
   secrets: readonly Secret[];
   configs: readonly Config[];
-  /** Ids of the stored secrets whose data equals that in the files (see `secretsToMatch`). */
+  /** Ids of the stored secrets whose data equals that in the files (see `listSecretsToMatch`). */
   sameSecrets: ReadonlySet<string>;
-  /** Tasks that run or will run. The versions that they use are kept. */
+  /** Tasks that run or will run. The versions of secrets and configs that they use are kept. */
   tasks: readonly Task[];
-  /** Ids of the secrets and configs that kept revisions have. Undefined if the cluster keeps no revisions. */
+  /** Ids of the secrets and configs that stored revisions refer to. Undefined if the cluster keeps no revisions. */
   ofRevisions?: readonly string[] | undefined;
   images: ResolvedImages;
   /** Names of the migrations whose last run has failed. */
@@ -42,8 +42,8 @@ export interface PlanInput {
  * 3. Services, each after those it depends on.
  * 4. Removal of unused versions of secrets and configs.
  *
- * Throws SECRET_NOT_FOUND, CONFIG_NOT_FOUND, STACK_NAME_TAKEN, MODE_CHANGE, and USAGE for a network. Then nothing may
- * be done.
+ * Throws SECRET_NOT_FOUND, CONFIG_NOT_FOUND, STACK_NAME_TAKEN, MODE_CHANGE, and USAGE for an invalid network. The
+ * caller must then change nothing.
  */
 export function plan(input: PlanInput): Plan {
   const { stack, wanted, prune } = input;
@@ -70,7 +70,10 @@ export function plan(input: PlanInput): Plan {
   return { stack, operations, ...(orphans.length > 0 && { orphans }) };
 }
 
-/** The job of `x-pre-deploy` is not named, since users know it only as a key of its service. */
+/**
+ * Returns the stack's running services that are not in the plan. Jobs of `x-pre-deploy` are left out, since users know
+ * them only as a key of their service.
+ */
 function findOrphans({ stack, services }: PlanInput, operations: readonly ServiceOperation[]): string[] {
   const planned = new Set(operations.map(({ name }) => name));
   return services
@@ -80,7 +83,7 @@ function findOrphans({ stack, services }: PlanInput, operations: readonly Servic
     .sort();
 }
 
-/** A single error keeps its code. Several become one error with a line for each. */
+/** Throws a single error unchanged. Several errors are combined into one, with a line for each. */
 function throwAll(errors: readonly SwarmError[]): void {
   const [first, ...others] = errors;
   if (first && others.length === 0) throw first;
@@ -89,7 +92,7 @@ function throwAll(errors: readonly SwarmError[]): void {
 
 /**
  * Returns the ids of secrets and configs that are in use after the operations: by specifications, by the previous
- * specifications that a rollback would need, by kept revisions, or by tasks.
+ * specifications that a rollback would need, by stored revisions, or by tasks.
  */
 function usedAfter(
   { services, tasks, ofRevisions }: PlanInput,
@@ -98,10 +101,11 @@ function usedAfter(
   const planned = new Map(operations.map((operation) => [operation.current?.id, operation]));
   const specs = services.flatMap((service) => {
     const operation = planned.get(service.id);
-    // The deploy itself stores the present state as a revision, if none has it yet.
+    // A rollback may need the removed service: the deploy stores the current state as a revision, if no revision has it
+    // yet.
     if (operation?.action === 'remove') return ofRevisions ? [service.spec] : [];
-    // After an unfinished or failed update, a rollback does not return to the current specification. Managers then keep
-    // the previous one.
+    // An update normally replaces `previous_spec` by the current specification. After an unfinished or failed update,
+    // the managers keep the old `previous_spec` for rollbacks instead.
     const { state } = service.update_status ?? { state: 'none' };
     const isSound = state === 'none' || state === 'completed' || state === 'rollback_completed';
     const before = operation?.action === 'update' && isSound ? null : service.previous_spec;
@@ -118,7 +122,10 @@ function usedAfter(
   ]);
 }
 
-/** Adds the ids of objects that were created before the service. `idOf` returns them by kind and name. */
+/**
+ * Fills in the ids of the networks, secrets and configs that were created earlier in the deploy. `findId` returns them
+ * by kind and name.
+ */
 export function withIds(
   spec: ServiceSpec,
   idOf: (kind: 'network' | 'secret' | 'config', name: string) => string | undefined,

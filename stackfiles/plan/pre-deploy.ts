@@ -1,12 +1,15 @@
-/** What a plan does for the jobs that stand for `x-pre-deploy` (convert/pre-deploy.ts). */
+/**
+ * Planning helpers for pre-deploy jobs. `x-pre-deploy` becomes a job that must complete before its service is updated
+ * (convert/pre-deploy.ts).
+ */
 import { PRE_DEPLOY_LABEL } from '../../model/labels.js';
 import { makePlacement } from '../../proto/blank.js';
 import type { ServiceSpec } from '../../proto/types.js';
 
-/** Returns the name of the service that the job runs for. Undefined for all other services. */
+/** Returns the name of the service that a pre-deploy job belongs to, or undefined if this is no such job. */
 export const preDeployOf = ({ labels }: ServiceSpec): string | undefined => labels[PRE_DEPLOY_LABEL];
 
-/** Gives the job exactly the image of its service, which may have kept a digest that the registry no longer names. */
+/** Gives the job exactly the image of its service, which may be pinned to a digest that the tag no longer points to. */
 export function jobFor({ task_template: ofService }: ServiceSpec, job: ServiceSpec): ServiceSpec {
   const { container_spec, placement } = job.task_template;
   const task_template = {

@@ -1,4 +1,8 @@
-/** The project files of a plan in words. Pure. */
+/**
+ * The lines and warnings of a plan about project files: bind-mounted paths of the project that a deploy uploads.
+ * Read-only paths are copied for each task. Writable paths are merged into a volume, where files that tasks have
+ * written take precedence. Pure.
+ */
 import { posix } from 'node:path';
 import { groupBy } from '../../lib/group-by.js';
 import { shellQuote } from '../../lib/shell-quote.js';
@@ -12,7 +16,10 @@ import type { ProjectFiles } from '../project-files/resolve.js';
 
 const NAMES_MAX = 10;
 
-/** Says what a mount becomes, or which of its files change. `before`: what the service has there now. */
+/**
+ * Describes what a new mount becomes, or which files of an existing mount change. `before`: the service's current
+ * mount.
+ */
 export function fileLine(
   { path, file, digest, volume, is_data }: ProjectMount,
   before: ProjectMount | undefined,
@@ -26,12 +33,12 @@ export function fileLine(
     const paths = (preview?.[how] ?? []).map((one) => one || '.');
     return paths.length > 0 ? `${how} ${someOf(paths, NAMES_MAX)}` : [];
   });
-  // After a failed release, the folder has other files than its services name.
+  // An equal digest is not enough: after a failed release, the folder has other files than the services' digest says.
   if (before.digest === digest && changes.length === 0) return undefined;
   return `${path}: ${(file === '' && changes.join('; ')) || 'changed'}`;
 }
 
-/** Names the service's new mounts that stay paths of the hosts. */
+/** Describes the service's new mounts that stay bind mounts of host paths, and are not uploaded. */
 export function hostLines(
   spec: ServiceSpec,
   before: ServiceSpec | undefined,
@@ -51,7 +58,7 @@ const CAUSES: Record<MergeConflict['cause'], string> = {
   irreversible: 'no rollback could undo that deletion. Remove such files with "swarm exec"',
 };
 
-/** Says why changes of the project do not reach the tasks, and how they can. */
+/** Explains why changed project files will not reach the tasks, and how the user can force them. */
 export function conflictWarnings(
   specs: readonly ServiceSpec[],
   mount: ProjectMount,
@@ -71,7 +78,7 @@ export function conflictWarnings(
   return [...warnings, `${doubt}. What tasks have written there stays`];
 }
 
-/** Names what goes from a folder with data, where a file of the project may be the only copy of an upload. */
+/** Warns about deletions from a folder that tasks write to. A project file there may be the only copy of an upload. */
 export function deletionWarnings(
   stack: string,
   { path }: ProjectMount,
@@ -82,7 +89,10 @@ export function deletionWarnings(
   return [`this deletes ${someOf(deletions, NAMES_MAX)} from ${path}, a folder that tasks write to. ${undo}`];
 }
 
-/** `swarm cp` would give the file to root, and cannot replace one that is a mount of its own. */
+/**
+ * Returns a shell command that overwrites the file in a task. `swarm cp` would make root the owner, and cannot replace
+ * a file that is itself a mount.
+ */
 function copyCommand(
   { name, task_template }: ServiceSpec,
   { volume }: ProjectMount,

@@ -1,4 +1,4 @@
-/** What users should know about the target of a rollback. Pure. Each history has the oldest revision first. */
+/** Warnings about the target revision of a rollback. Pure. Each history lists the oldest revision first. */
 import { missingMigrations } from '../../model/revision/missing-migrations.js';
 import { lastGood, removalAfter, titleOf, undoingOf } from '../../model/revision/stack-history.js';
 import { mountedVolumes } from '../../model/stack/own-volumes.js';
@@ -15,6 +15,7 @@ export const rollbackWarnings = (target: StackRevision, history: History): strin
   ...missingMigrations(target, history),
 ];
 
+/** For a removed stack: explains that its last release is skipped because it had not succeeded. */
 function passedOver(target: StackRevision, history: History): string | undefined {
   const record = removalAfter(history, target.number);
   const last = record && history[history.indexOf(record) - 1];
@@ -28,7 +29,10 @@ function failureOf(target: StackRevision): string | undefined {
   return why === undefined ? undefined : `${titleOf(target)} has failed before: ${why}`;
 }
 
-/** A second rollback undoes the first, which is rarely what a worried user wants. */
+/**
+ * Warns if the target was itself rolled back. A second rollback undoes the first, which is rarely what a worried user
+ * wants.
+ */
 export function undoneWarning(target: StackRevision, history: History): string | undefined {
   const undoing = undoingOf(target, history);
   if (!undoing) return undefined;
@@ -39,7 +43,10 @@ export function undoneWarning(target: StackRevision, history: History): string |
   return `${titleOf(target)} was rolled back by revision ${undoing.number}, and this brings it back${advice}`;
 }
 
-/** Only the user knows whether a skipped service migrates the data in a volume, or copies files of its image there. */
+/**
+ * Warns about volumes that a skipped job or migration writes to. Only the user knows whether it migrates the data
+ * there, or copies files from its image and so should run again.
+ */
 export function staleVolumeWarnings(skipped: ServiceSpec, { services }: StackRevision): string[] {
   const { name } = skipped;
   const dependents = services.filter(({ depends_on }) => depends_on.some(({ service }) => service === name));

@@ -1,4 +1,7 @@
-/** Determines the operations that bring a stack back to one of its revisions. Pure. */
+/**
+ * Computes the operations that roll a stack back to one of its revisions. Jobs and migrations whose version has already
+ * run successfully are skipped. Pure.
+ */
 import { swarmError } from '../../lib/errors.js';
 import { FEATURE_LEVEL } from '../../lib/version.js';
 import { STACK_LABEL } from '../../model/labels.js';
@@ -21,14 +24,14 @@ import { changeTo, removal } from './services.js';
 
 export interface RollbackInput {
   target: StackRevision;
-  /** All kept revisions of the stack, the oldest first. */
+  /** All stored revisions of the stack, oldest first. */
   revisions: readonly StackRevision[];
   /** All services of the cluster. */
   services: readonly Service[];
   networks: readonly Network[];
   secrets: readonly Secret[];
   configs: readonly Config[];
-  /** As in ListStackRevisionsResponse. */
+  /** The objects that were removed with the stack, and that the managers can create again. */
   recoverable?: readonly ObjectName[];
   /** The feature level of the cluster. */
   level?: number;
@@ -36,7 +39,7 @@ export interface RollbackInput {
 
 /**
  * Changes only services. Networks, secrets, configs and volumes stay, so that the rollback can be undone. Throws
- * REVISION_UNRESTORABLE with all reasons. Then nothing may be done.
+ * REVISION_UNRESTORABLE with all reasons; the caller must then change nothing.
  */
 export function planRollback(input: RollbackInput): Plan {
   const { target, revisions, services, recoverable = [], level = FEATURE_LEVEL } = input;
@@ -96,14 +99,14 @@ function obstacles(current: Service | null, spec: ServiceSpec, input: RollbackIn
   return [...missingObjects(spec, input), ...(mayNeverHaveRun(spec, input) ? [UNFINISHED_JOB] : [])];
 }
 
-/** Another object with the same name does not count, since it may have other content. */
+/** Compares ids: another object with the same name does not count, since it may have other content. */
 function missingObjects(spec: ServiceSpec, { secrets, configs, networks, recoverable = [] }: RollbackInput): string[] {
   const { task_template: task } = spec;
   const lacks = (stored: readonly { id: string }[], wanted: string): boolean =>
     ![...stored, ...recoverable].some(({ id }) => id === wanted);
   const usable = networks.filter(({ pending_delete }) => !pending_delete);
   return [
-    // No list has the values of variables, and they stay as long as the revision.
+    // The secrets that hold stored variables are never listed, and exist as long as the revision does.
     ...secretsOf(spec)
       .filter((ref) => !valueNameOf(ref.secret_name))
       .flatMap((ref) => (lacks(secrets, ref.secret_id) ? `secret ${ref.secret_name}` : [])),
@@ -114,16 +117,19 @@ function missingObjects(spec: ServiceSpec, { secrets, configs, networks, recover
 
 const UNFINISHED_JOB = 'no deploy has succeeded with this version of the job, and a rollback does not run it';
 
-/** Otherwise, a "rollback" to a failed deploy would ship its code without its migration. */
+/**
+ * Whether this version of a job may never have completed. A rollback to such a failed deploy would ship its code
+ * without its migration.
+ */
 function mayNeverHaveRun(spec: ServiceSpec, { target, revisions }: RollbackInput): boolean {
-  // A removed stack may have no better revision. The job then runs.
+  // A removed stack may have no better revision to return to. The job is then run.
   if (removalAfter(revisions, target.number)?.removal?.target === target.number) return false;
   return isOneOffJob(spec) && !hasProvedItself(spec, target, revisions);
 }
 
 /**
- * Returns a note if the operation also undoes what no revision has made: a change by hand, by `docker stack deploy`, or
- * by an automatic update.
+ * Returns a note if the operation also undoes a change that no revision has made: a manual change, `docker stack
+ * deploy`, or an automatic update. Otherwise returns "".
  */
 function otherChange({ action, name, current }: ServiceOperation, revisions: readonly StackRevision[]): string {
   const last = revisions.at(-1);

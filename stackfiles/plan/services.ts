@@ -22,8 +22,8 @@ import type { ObjectPlanner } from './objects.js';
 import { inDeployOrder } from '../../model/stack/deploy-order.js';
 
 /**
- * Images that a registry has resolved, by their names in the specifications: each with its digest and platforms.
- * Undefined if the registry was asked but did not answer.
+ * The digest and platforms of each image that was looked up, by its name in the specifications. A value is undefined if
+ * the registry was asked but did not answer.
  */
 export type ResolvedImages = ReadonlyMap<string, { image: string; platforms: Platform[] } | undefined>;
 
@@ -40,8 +40,8 @@ interface Input {
 }
 
 /**
- * Returns removals first, so that dependents stop before their dependencies. Then follow the other services, by
- * `inDeployOrder`. Throws an error for any problem, before anything is done.
+ * Returns the removals first, with dependents before their dependencies. The other services follow, each after its
+ * dependencies. Throws for any problem, before anything is changed.
  */
 export function planServices(input: Input): ServiceOperation[] {
   const { stack, wanted, services, networks, secrets, configs, images, failedJobs = new Set(), prune } = input;
@@ -63,7 +63,8 @@ export function planServices(input: Input): ServiceOperation[] {
       spec: current && wanted.retriedMigrations?.includes(spec.name) ? keepRestartPolicy(whole, current) : whole,
     };
   });
-  // The job of `x-pre-deploy` goes with its key, like any other setting of a service.
+  // A pre-deploy job is removed when its `x-pre-deploy` key is, even without `prune`, like any other setting of a
+  // service.
   const surplus = own.filter(({ spec }) => !planned.has(spec.name) && (prune || serviceOf(spec)));
   const changes = inDeployOrder(pairs).map(({ current, spec }) => {
     const change = { why: whyOf(spec, failedJobs), ...changeTo(current, spec, networks.stored) };
@@ -72,20 +73,23 @@ export function planServices(input: Input): ServiceOperation[] {
   return [...removal(surplus), ...changes.map(takingUpAgain)];
 }
 
-/** Other defaults alone are no reason to run a migration again. */
+/**
+ * Keeps a migration's current restart policy if nothing else changes. A changed default alone must not run the
+ * migration again.
+ */
 function keepRestartPolicy(wanted: ServiceSpec, { spec: { task_template: live } }: Service): ServiceSpec {
   const task_template = { ...wanted.task_template, restart_policy: live.restart_policy };
   const runsOnce = (live.restart_policy?.condition ?? 'any') !== 'any';
   return runsOnce && isSameTask(task_template, live) ? { ...wanted, task_template } : wanted;
 }
 
-/** A failed migration runs again, since its dependents would otherwise wait for ever. */
+/** Makes a failed migration run again, since its dependents would otherwise wait forever. */
 const forced = ({ task_template: task, ...spec }: ServiceSpec): ServiceSpec => ({
   ...spec,
   task_template: { ...task, force_update: task.force_update + 1 },
 });
 
-/** The count of forced restarts is only the means of a retry. No user has changed it. */
+/** Hides the change of `force_update`, which only triggers the retry. No user has changed it. */
 function describeAsRetry(operation: ServiceOperation): ServiceOperation {
   const differences = operation.differences.filter(({ key }) => key !== FORCED_RESTARTS_KEY);
   return { ...operation, differences, ...(differences.length === 0 && { isRetry: true }) };
@@ -123,8 +127,8 @@ export function changeTo(current: Service | null, spec: ServiceSpec, networks: r
 const isKnown = ({ field, new: value }: Change): boolean => value !== null || !/\.(Secret|Config)ID$/.test(field);
 
 /**
- * Deploying a service whose update has stopped continues the update, even with an unchanged specification. `service
- * update` does the same.
+ * Deploying a service whose update was paused or rolled back resumes the update, even with an unchanged specification.
+ * `service update` does the same.
  */
 export function takingUpAgain(operation: ServiceOperation): ServiceOperation {
   if (operation.action === 'create' || operation.action === 'remove') return operation;
@@ -157,10 +161,10 @@ function keepScale(wanted: ServiceSpecInput, current: Service | null): ServiceSp
 }
 
 /**
- * Keeps what the file does not set: the count of forced updates, and the resolved digest of an unchanged image
- * (docker/cli, deployServices), unless the registry has just returned a digest. So a registry that is temporarily down
- * causes no restarts. As in Docker, an image that was changed by hand stays only if no registry was asked. Platforms in
- * the file take precedence over those of the image.
+ * Keeps what the file does not set, as docker/cli's deployServices does: `force_update`, and the pinned digest of an
+ * unchanged image unless the registry has just returned a digest. So a registry that is temporarily down causes no
+ * restarts. As in Docker, a manually changed image stays only if no registry was asked. Platforms in the file take
+ * precedence over those of the image.
  */
 function keepLive(wanted: ServiceSpec, current: Service | null, images: ResolvedImages): ServiceSpec {
   const { container_spec, placement, ...task } = wanted.task_template;
@@ -206,7 +210,7 @@ function withReferences(
 }
 
 /**
- * Ignores differences without meaning. Managers do not show credentials and files do not contain them, so a service
- * keeps its credentials until others are sent. The docker command also stores parts without content.
+ * Removes differences that have no effect. Managers do not return credentials and files do not contain them, so a
+ * service keeps its credentials until new ones are sent. The docker command also stores empty sections.
  */
 const meaningful = (spec: ServiceSpec): ServiceSpec => ({ ...spec, task_template: meaningOf(spec.task_template) });

@@ -1,4 +1,11 @@
-/** Gives the running services of a stack other values of their variables, without the stack's files. Pure. */
+/**
+ * Applies changed stored variables (values that the cluster keeps for a stack) to its running services, without the
+ * stack's files. Pure.
+ * - A specification normally has a placeholder and a reference for each variable. Nodes fill in the value.
+ * - A value is inlined as text if managers or nodes decide by it, as by PGDATA.
+ * - A service's `environment_recipe` has the templates from which its environment was computed.
+ * - A change is deferred until the next deploy if the value is inlined where the recipe has no template.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { swarmError } from '../../lib/errors.js';
 import { fillDecidingValues, isDecidingInCommand } from '../../model/variables/deciding-values.js';
@@ -20,10 +27,11 @@ import { textOfVariable } from '../variables/stored.js';
 
 export interface VariableChange {
   stack: string;
-  /** The variables that are set or removed. Services keep their versions of all others. */
+  /** The names of the variables that are set or removed. Services keep their versions of all other variables. */
   names: readonly string[];
   /** All variables after the change. */
   stored: ReadonlyMap<string, StoredVariable>;
+  /** All variables before the change. */
   before: readonly StoredVariable[];
 }
 
@@ -38,24 +46,27 @@ function entriesOf({ env }: ContainerSpec): Entries {
   );
 }
 
-/** Another order alone would restart the tasks. */
+/** Keeps the existing list if the entries are unchanged, since a different order alone would restart the tasks. */
 const envOf = (entries: Entries, container: ContainerSpec): string[] =>
   isDeepStrictEqual(entries, entriesOf(container)) ? container.env : convertEnvironment(Object.fromEntries(entries));
 
-/** Returns the references whose values the container has only as text, because a rule decides by them. */
+/** Returns the references whose values are inlined, so that the container has no placeholder for them. */
 function listInlinedReferences(container: ContainerSpec): VariableReference[] {
   const used = usedReferences(container, container.variables);
   return container.variables.filter((reference) => !used.includes(reference));
 }
 
-/** Returns the changed variables that the service has as text in a place for which it has no template. */
+/**
+ * Returns the changed variables that must wait for the next deploy, because they are inlined where the service has no
+ * template.
+ */
 function listDeferredReferences(spec: ServiceSpec, { names, before }: VariableChange): VariableReference[] {
   const { container_spec: container } = spec.task_template;
   const { env, command, args } = container;
   const [named, inlined] = [variablesNamedBy({ env, command, args }), listInlinedReferences(container)];
   return container.variables.filter((reference) => {
     if (!names.includes(reference.name) || named.has(reference.name)) return false;
-    // Unknown if the service has an earlier value than the store.
+    // Undefined if the service uses an older version of the variable than the store has.
     const value = before.find(({ secret_id, is_plain }) => is_plain && secret_id === reference.secret_id)?.value;
     if (inlined.includes(reference))
       return !spec.environment_recipe || [...command, ...args].some((word) => word.includes(value ?? ''));
@@ -72,14 +83,17 @@ export const describeDeferredVariables = (spec: ServiceSpec, change: VariableCha
       ({ name }) => `${spec.name}: ${name} changes only with the next deploy, since it decides how the database runs`,
     );
 
-/** The result is what a deploy of the same files would make, except for deferred variables. Throws VARIABLE_IN_USE. */
+/**
+ * Returns the specification that a deploy of the same files would produce, except for deferred variables. Throws
+ * VARIABLE_IN_USE.
+ */
 export function withChangedVariables(spec: ServiceSpec, change: VariableChange): ServiceSpec {
   const deferred = listDeferredReferences(spec, change).map(({ name }) => name);
   const removed = deferred.find((name) => !change.stored.has(name));
   if (removed !== undefined) throw swarmError('VARIABLE_IN_USE', { service: spec.name, name: removed });
   const names = change.names.filter((name) => !deferred.includes(name));
   const { container_spec: container } = spec.task_template;
-  // The recipe brings their placeholders back.
+  // The inlined references are dropped here. The recipe then restores their placeholders.
   const outdated = listInlinedReferences(container).filter(({ name }) => names.includes(name));
   const variables = container.variables.filter((reference) => !outdated.includes(reference));
   return applyRecipe(withReferences(spec, variables), { ...change, names });
@@ -125,15 +139,15 @@ function applyRecipe(spec: ServiceSpec, change: VariableChange): ServiceSpec {
   return withTexts({ ...spec, environment_recipe }, { env: envOf(entries, container) }, change);
 }
 
-/** The files of a checkout, and the values that are being stored. */
+/** The services as the local stack files define them, and the values that are being imported. */
 export interface Checkout {
   services: readonly ServiceSpec[];
   values: ReadonlyMap<string, string>;
 }
 
 /**
- * Puts placeholders where the service has the very values that are being stored. The files only say where to look, so
- * nothing else of the checkout is deployed, and the tasks get what they had.
+ * Replaces literal values in a running service by placeholders, where they equal the values being imported. The local
+ * files only tell where to look. So nothing else of them is deployed, and the tasks get the same values as before.
  */
 export function withAdoptedValues(
   spec: ServiceSpec,
@@ -173,8 +187,9 @@ export function withAdoptedValues(
 }
 
 /**
- * Returns those of `values` in whose place the service runs with another value that is not stored. `later`: versions of
- * the service that show where the variables go. Without any, a key with the name of a variable counts.
+ * Returns the names in `values` that would replace a different value with which the service runs, and which is not
+ * stored. `later`: versions of the service that show where the variables are used. If there are none, environment
+ * variables of the same name are compared.
  */
 export function displacedBy(
   values: ReadonlyMap<string, string>,
@@ -194,7 +209,10 @@ export function displacedBy(
   });
 }
 
-/** The cluster cannot compute a value of which a part came from the machine that deployed. */
+/**
+ * Warns about environment variables that the cluster cannot recompute, because part of their value came from the
+ * machine that deployed.
+ */
 export function unreachedWarnings(specs: readonly ServiceSpec[], names: readonly string[]): string[] {
   return specs.flatMap(({ name: service, environment_recipe: recipe, task_template }) =>
     Object.entries(recipe?.templates ?? {}).flatMap(([key, template]) => {
@@ -207,7 +225,7 @@ export function unreachedWarnings(specs: readonly ServiceSpec[], names: readonly
   );
 }
 
-/** Returns the specification with these texts, and with the references that they need. */
+/** Returns the specification with these container fields, and with the variable references that they need. */
 function withTexts(spec: ServiceSpec, texts: Partial<ContainerSpec>, { names, stored }: VariableChange): ServiceSpec {
   const written = { ...spec.task_template.container_spec, ...texts };
   const findPlainValue = (name: string): string | undefined =>
@@ -227,7 +245,9 @@ function withTexts(spec: ServiceSpec, texts: Partial<ContainerSpec>, { names, st
   return { ...spec, task_template: { ...spec.task_template, container_spec: { ...container, variables } } };
 }
 
-/** Compose would have split such a value into several arguments. */
+/**
+ * Warns if a value with spaces is a single argument of a command. Compose would have split it into several arguments.
+ */
 export function splitWarnings(specs: readonly ServiceSpec[], stored: readonly StoredVariable[]): string[] {
   return stored
     .filter(({ shape }) => shape === 'words')

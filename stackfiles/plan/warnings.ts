@@ -1,4 +1,4 @@
-/** Warnings that only a plan can give. Those about services are in model/warnings/rules.ts. */
+/** Warnings that only a plan can give. The general warnings about services are in model/warnings/rules.ts. */
 import { optionWarnings } from '../../model/network/options.js';
 import { secretsOf } from '../../model/route/secrets.js';
 import { joinsStoppedStack, stoppedNote } from '../../model/service/stopped.js';
@@ -16,7 +16,7 @@ export function planWarnings(plan: Plan, services: readonly Service[]): string[]
   return [...(plan.warnings ?? []), ...stopWarnings(plan, services), ...ofNetworks, ...ofVersions];
 }
 
-/** A deploy starts no service that a user has stopped. */
+/** Warns that the deploy does not start services that a user has stopped. */
 function stopWarnings({ stack, operations }: Plan, services: readonly Service[]): string[] {
   const wanted = operations.flatMap((one) => (one.kind === 'service' && one.spec ? [one] : []));
   const stopped = wanted.filter(({ current, spec }) => current?.stopped ?? joinsStoppedStack(spec, services));
@@ -28,7 +28,10 @@ function stopWarnings({ stack, operations }: Plan, services: readonly Service[])
   return [`${note}. A deploy only stores the changes`];
 }
 
-/** Names the other services that use an earlier version of a secret or config. This deploy does not change them. */
+/**
+ * Warns about services outside the stack that use an earlier version of a secret or config. This deploy does not update
+ * them.
+ */
 function versionWarnings(operation: Operation, services: readonly Service[]): string[] {
   const { kind, name, current, spec } = operation;
   if ((kind !== 'secret' && kind !== 'config') || !spec) return [];

@@ -1,6 +1,7 @@
 /**
- * Checkouts of one commit differ in the files that git ignores. So the lack of such a file deletes nothing, and its
- * upload is named.
+ * Reconciles an upload of project files with the deployed files. Checkouts of the same commit differ in the files that
+ * git ignores. So a deployed file of that kind is kept if this checkout lacks it, and uploading such a file causes a
+ * warning.
  */
 import { posix } from 'node:path';
 import { swarmError } from '../../lib/errors.js';
@@ -29,7 +30,10 @@ interface Folder extends ContentInput {
   isWritable: boolean;
 }
 
-/** Adds the deployed files about which this checkout says nothing. Throws PROJECT_FILES_PILED_UP. */
+/**
+ * Adds the deployed files that this checkout lacks but must not delete. Throws PROJECT_FILES_PILED_UP if the result
+ * exceeds the limits.
+ */
 export async function withKeptFiles(
   { cluster, call }: ClusterAccess<'previewFileset'>,
   folder: Folder,
@@ -73,8 +77,8 @@ const leavesOf = (manifest: Manifest): string[] =>
 const foldersAbove = (path: string): string[] => (path === '' ? [] : [parentOf(path), ...foldersAbove(parentOf(path))]);
 
 /**
- * A read-only mount holds no data. An ignored folder there that this checkout has filled is a build, whose old parts
- * must go.
+ * Returns the deployed entries to keep. A read-only mount holds no data: an ignored folder there that this checkout has
+ * filled is build output, whose old files must be deleted.
  */
 function keptEntries(listing: Listing, own: Manifest, before: Manifest, isWritable: boolean): Manifest {
   const filled = new Set(leavesOf(own).flatMap(foldersAbove));
@@ -100,7 +104,7 @@ function checkedText(path: string, manifest: Manifest): string {
   throw swarmError('PROJECT_FILES_PILED_UP', { path });
 }
 
-/** Returns the line of `.swarmignore` for a file, or for the whole ignored folder that it is in. */
+/** Returns the `.swarmignore` pattern for a file, or for the whole ignored folder that contains it. */
 function patternOf(folder: string, listing: Listing, path: string): string {
   const top = foldersAbove(path).findLast((above) => listing.trackingOf(above, true) === 'private') ?? path;
   return `/${posix
@@ -110,7 +114,7 @@ function patternOf(folder: string, listing: Listing, path: string): string {
 }
 
 function privateWarnings(folder: string, listing: Listing, uploaded: readonly string[]): string[] {
-  // Few are named, and those at the top are more likely keys than a build.
+  // Only a few paths are listed. Shallow paths come first, since they are more likely to be keys than build output.
   const paths = uploaded
     .filter((path) => listing.trackingOf(path, false) === 'private')
     .sort((a, b) => foldersAbove(a).length - foldersAbove(b).length);

@@ -1,4 +1,8 @@
-/** Decides which of this machine's files a mount gets. Pure, but for the reading of files through a listing. */
+/**
+ * Decides which local files a deploy uploads for one bind-mounted path of the project. A read-only path becomes a copy
+ * for each task, and a writable path becomes a volume. A data folder (`is_data`) is a volume whose content tasks have
+ * written, and which gets no files from the project. Pure, except that a listing reads files.
+ */
 import { posix } from 'node:path';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { someOf } from '../../lib/some-of.js';
@@ -9,17 +13,17 @@ import type { Listing, LocalFileset, ProjectReader } from './reader.js';
 export interface ContentInput {
   path: string;
   listing: ReturnType<ProjectReader['list']>;
-  /** What the services have now. */
+  /** The mount as the running services have it. */
   deployed: ProjectMount | undefined;
 }
 
 export interface Content extends Pick<ProjectMount, 'digest' | 'file' | 'is_data'> {
-  /** Undefined: nothing is sent. */
+  /** The files to upload. Undefined: nothing is uploaded. */
   fileset?: LocalFileset;
   warnings: string[];
 }
 
-/** For a read-only mount. */
+/** Returns the content of a read-only mount. */
 export function copyContent({ path, listing, deployed }: ContentInput): Content {
   if (typeof listing === 'object') return { ...sent(path, listing), is_data: false };
   const kept = { ...unsent(deployed), is_data: false };
@@ -27,7 +31,10 @@ export function copyContent({ path, listing, deployed }: ContentInput): Content 
   return deployed?.digest ? missing(path, kept) : kept;
 }
 
-/** One warning, and only for new mounts: projects have many optional folders, such as those for plugins. */
+/**
+ * Warns about missing read-only paths. There is one warning for all, and only for new mounts, since projects have many
+ * optional folders, such as for plugins.
+ */
 export function emptyCopyWarnings(copies: readonly ContentInput[]): string[] {
   const paths = copies.flatMap(({ path, listing, deployed }) => (listing === 'missing' && !deployed ? path : []));
   if (paths.length === 0) return [];
@@ -36,13 +43,14 @@ export function emptyCopyWarnings(copies: readonly ContentInput[]): string[] {
   return [`${someOf(paths)} ${outcome}`];
 }
 
-/** Whether `volumeContent` must know what the nodes have. */
+/** Whether `resolveVolumeContent` needs to know what the volume on the nodes contains. */
 export const asksNodes = ({ listing, deployed }: ContentInput): boolean =>
   typeof listing === 'object' && (listing.hasFiles || listing.localData.length > 0) && (deployed?.is_data ?? true);
 
 /**
- * For a volume. One that tasks have filled from nothing is a data folder, and never gets files of this machine: these are
- * what the same program has written during development. So is one that has a database here before its first deploy.
+ * Returns the content of a writable mount. A volume that started empty and that tasks have filled is a data folder, and
+ * never gets local files: these would be what the same program has written during development. A local folder that
+ * holds a database before its first deploy is a data folder too.
  */
 export function volumeContent(input: ContentInput, volume: string, found: ProjectVolume | undefined): Content {
   const { path, listing, deployed } = input;
@@ -56,7 +64,7 @@ export function volumeContent(input: ContentInput, volume: string, found: Projec
         `${path} is not sent, since its volume ${volume} holds data. List it in .swarmignore to end this warning`,
       );
     const [data] = localData;
-    // The folder of the project has the code, whatever else it has.
+    // The project's own folder is always uploaded, since it has the code, whatever else it contains.
     if (data && !/^[./]+$/.test(path)) {
       const others = hasFiles
         ? ` To send the other files, list ${data.path.replace(/^(\.\.?\/)+/, '')} in .swarmignore.`
@@ -77,7 +85,10 @@ export function volumeContent(input: ContentInput, volume: string, found: Projec
   };
 }
 
-/** Returns the command that copies a path into a volume. `file`: as in a listing. */
+/**
+ * Returns the shell command that copies a path into a volume. `file`: the path's name if it is a file, and "" for a
+ * folder.
+ */
 export function fillCommand(path: string, file: string, destination: string): string {
   const [folder, entry] = file === '' ? [path, '.'] : [posix.dirname(path), file];
   return `tar -cf - -C ${shellQuote(folder)} ${shellQuote(entry)} | swarm volume cp - ${shellQuote(destination)}`;
@@ -97,7 +108,10 @@ const unsent = (deployed: ProjectMount | undefined): Content => ({
   warnings: [],
 });
 
-/** Such as a folder of certificates that git ignores, in the checkout of a pipeline. */
+/**
+ * For a deployed path that is missing locally, such as a git-ignored folder of certificates in the checkout of a CI
+ * pipeline.
+ */
 const missing = (path: string, kept: Content): Content => ({
   ...kept,
   warnings: [`${path} does not exist on this machine, so tasks keep the files of the last deploy`],

@@ -1,4 +1,8 @@
-/** Plans `--convert-folders`: which paths leave their hosts, and which volumes get their data. Changes nothing. */
+/**
+ * Plans `--convert-folders`, which turns bind mounts of host folders into volumes (if writable) or uploaded copies (if
+ * read-only). Decides which paths are converted, and which host folder fills each new volume. A root is a path of the
+ * project that is a volume of its own. Changes nothing.
+ */
 import { posix } from 'node:path';
 import { hasCode, SwarmError, swarmError } from '../../lib/errors.js';
 import { formatBytes } from '../../lib/format.js';
@@ -24,15 +28,15 @@ import { below, innermost, mountedPaths, projectPath } from './paths.js';
 import type { ProjectReader } from './reader.js';
 import { holdsOnlySettings } from './settings.js';
 
-/** The data of a new volume. */
+/** The host folder whose data is copied into a new volume. */
 export interface Origin extends HostFolder {
-  /** On its host. */
+  /** The folder's path on its host. */
   path: string;
 }
 
 export interface Conversion {
   layout: Layout;
-  /** By the name of the volume. */
+  /** The host folder that fills each new volume, by volume name. */
   origins: ReadonlyMap<string, Origin>;
   warnings: string[];
 }
@@ -45,7 +49,10 @@ interface Facts {
   measure: (path: string) => Promise<HostFolder>;
 }
 
-/** Throws FOLDER_NO_SPACE, and FOLDER_NOT_CONVERTIBLE for an `x-folder`. Another path with an obstacle stays on its host. */
+/**
+ * Throws FOLDER_NO_SPACE, and FOLDER_NOT_CONVERTIBLE if the path of an `x-folder` cannot be converted. Any other path
+ * that cannot be converted stays a bind mount, with a warning.
+ */
 export async function planConversion(present: Layout, facts: Facts): Promise<Conversion> {
   const { project, deployed, hosts, measure } = facts;
   const sources = [...present.onHosts.keys()];
@@ -66,7 +73,8 @@ export async function planConversion(present: Layout, facts: Facts): Promise<Con
     if (why) obstacles.set(source, why);
   }
 
-  // Tasks that mount a folder must see what others write within it, so nested paths stay together.
+  // Tasks that mount a folder must see what other tasks write within it. So nested paths are converted together, or not
+  // at all.
   const topOf = (source: string): string => sources.find((top) => below(top, source) !== undefined) ?? source;
   const staying = new Set([...obstacles.keys()].map(topOf));
   const layout = planLayout(project, deployed, hosts, new Set(sources.filter((one) => !staying.has(topOf(one)))));
@@ -88,7 +96,7 @@ export async function planConversion(present: Layout, facts: Facts): Promise<Con
   return { layout, origins, warnings: sent.length > 0 ? [...warnings, frozen] : warnings };
 }
 
-/** Returns where a host has the data of the root, if tasks would use that without a conversion. */
+/** Returns the host path that holds the root's data, if tasks would use that path without a conversion. */
 function originOf({ source: own, volume }: VolumeRoot, { onHosts, leavingHosts }: Layout): string | undefined {
   const near =
     leavingHosts.find(({ root }) => root.volume === volume) ??
@@ -100,7 +108,10 @@ function originOf({ source: own, volume }: VolumeRoot, { onHosts, leavingHosts }
   return near && posix.resolve(near.hostPath, posix.relative(near.source, own));
 }
 
-/** A bind mount keeps several tasks on the node that has the path, but a volume only does with `x-shared`. */
+/**
+ * Returns why replicas on several nodes prevent the conversion. A bind mount keeps all tasks on the node that has the
+ * path, but a volume does so only with `x-shared`.
+ */
 function whySpread({ source, key }: VolumeRoot, { project, hosts }: Facts): string | undefined {
   if (key !== undefined && project.volumes[key]?.['x-shared']) return undefined;
   const uses = mountedPaths(project)
@@ -129,7 +140,7 @@ function whyOnlySockets({ source }: VolumeRoot, { project, reader }: Facts): str
   }
 }
 
-/** For a path that tasks only read, and that deploys would send from now on. */
+/** Returns why a read-only path cannot be uploaded by future deploys, or undefined if it can. */
 function whyUnsendable(source: string, { roots }: Layout, { project, reader }: Facts): string | undefined {
   const without = roots.flatMap((inner) => below(source, inner.source) || []);
   try {
@@ -146,7 +157,10 @@ function whyUnsendable(source: string, { roots }: Layout, { project, reader }: F
   }
 }
 
-/** Returns what the project sends to a volume that has its data already: its files if they are edited, or else none. */
+/**
+ * Returns the content for a volume that already has its data. The project's files are uploaded only if the path is
+ * `--editable` or holds only settings.
+ */
 export function convertedContent(input: ContentInput, volume: string, isFile: boolean, isEditable: boolean): Content {
   const { path, listing } = input;
   const file = isFile ? posix.basename(path) : '';
@@ -168,7 +182,7 @@ function isSettings({ path, listing }: ContentInput, file: string): boolean {
   }
 }
 
-/** Says what a conversion does, and which folders get no more edits. `mounts`: by the name of the volume. */
+/** Describes what the conversion does, and which folders no longer get local edits. `mounts`: by volume name. */
 export function conversionWarnings(
   { origins }: Conversion,
   mounts: ReadonlyMap<string, ProjectMount>,

@@ -1,4 +1,8 @@
-/** Keeps an `x-folder` from hiding data that is elsewhere, and from promising backups that leave it out. Pure. */
+/**
+ * Validates volumes with `x-folder`, which declares that a bind-mounted path of the project is that volume. Such a
+ * volume must not hide data that is elsewhere, or promise backups that leave that data out. A root is a path of the
+ * project that is a volume of its own. Pure.
+ */
 import { swarmError } from '../../lib/errors.js';
 import type { Project } from '../project.js';
 import { deployedMounts, type Deployed, type Layout, type VolumeRoot } from './layout.js';
@@ -12,7 +16,7 @@ const outerRoot = ({ roots }: Layout, root: VolumeRoot): VolumeRoot | undefined 
     root.source,
   );
 
-/** Returns the new volumes that would cover a part of one that has data. */
+/** Returns the new volumes that would hide a subfolder of an existing volume with data. */
 export function coveringRoots(layout: Layout, deployed: Deployed): { root: VolumeRoot; outer: VolumeRoot }[] {
   return declaredRoots(layout).flatMap((root) => {
     const outer = outerRoot(layout, root);
@@ -21,7 +25,10 @@ export function coveringRoots(layout: Layout, deployed: Deployed): { root: Volum
   });
 }
 
-/** Throws PROJECT_FOLDER_IN_VOLUME, unless the user has filled the new volume. `existing`: the nodes' volumes. */
+/**
+ * Throws PROJECT_FOLDER_IN_VOLUME if a new volume would hide data, unless the user has already filled it. `existing`:
+ * the volumes that the nodes have.
+ */
 export function checkCovering(
   project: Project,
   layout: Layout,
@@ -39,7 +46,7 @@ export function checkCovering(
   }
 }
 
-/** Names the data at or within an `x-folder` that is not in its volume. */
+/** Warns about data at or within an `x-folder` path that is not stored in that volume. */
 export function uncoveredWarnings(project: Project, layout: Layout): string[] {
   const mounted = mountedPaths(project);
   const isMounted = ({ source }: VolumeRoot): boolean => mounted.some((one) => below(source, one.source) !== undefined);

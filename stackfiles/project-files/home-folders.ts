@@ -1,6 +1,7 @@
 /**
- * Compose creates a missing `~/data`. A deploy does so only if no node has the folder: otherwise a task could get an
- * empty folder on one node while the data is on another. Pure.
+ * Sets `create_host_path` on bind mounts such as `~/data`, which Compose creates if they are missing. A deploy does so
+ * only if no node has the folder. Otherwise a task could get an empty folder on one node while the data is on another.
+ * Pure.
  */
 import type { Project } from '../project.js';
 import type { Deployed, HostFacts } from './layout.js';
@@ -18,7 +19,7 @@ export function withCreatedHomeFolders(
       deployed.some(({ source, bind_options }) => source === path && bind_options?.create_mountpoint);
     const volumes = service.volumes?.map((mount) => {
       const { source = '', bind } = mount;
-      // A colleague has another $HOME, and the service must not get an empty folder for its data.
+      // A colleague who deploys has another $HOME. The service must not get an empty folder in place of its data.
       const hasOtherData = deployed.some((one) => one.target === mount.target && one.source !== source);
       const creates =
         project.source.homePaths.has(source) && (wasCreated(source) || (isMissing(source) && !hasOtherData));

@@ -1,4 +1,7 @@
-/** Decides which paths of a project stay paths of the hosts, and which become volumes. All others are copied. Pure. */
+/**
+ * Decides what each bind-mounted path of a project becomes: it stays a bind mount of a host path, or it becomes a
+ * volume (a "root"). All other paths are uploaded as read-only copies. Pure.
+ */
 import { posix } from 'node:path';
 import { projectVolumeName } from '../../model/project/volume-name.js';
 import { matches, parseConstraint } from '../../model/service/constraint.js';
@@ -15,47 +18,56 @@ import {
   type MountedPath,
 } from './paths.js';
 
-/** What the cluster has now. */
+/** The stack as it is deployed now. */
 export interface Deployed {
   stack: string;
   /** The stack's services. */
   specs: readonly ServiceSpec[];
-  /** Names of the volumes that have a record, in the store or on a node. */
+  /** The names of the volumes that have been written to, according to the store or to a node. */
   records: ReadonlySet<string>;
 }
 
-/** What the nodes have answered about `hostCandidates`. */
+/** What the nodes have reported about the paths from `listHostPathCandidates`. */
 export interface HostFacts {
   nodes: readonly Node[];
-  /** Ids of the nodes that have each path. */
+  /** The ids of the nodes that have a path, by that path. */
   holders: ReadonlyMap<string, readonly string[]>;
-  /** Whether a node that has not answered may have one. */
+  /** Whether some node has not responded, and so may have one of the paths. */
   isInDoubt: boolean;
-  /** Whether this machine is a node, and has the path. Its swarmd may be unable to tell, as from inside a container. */
+  /**
+   * Whether this machine is a node, and has the path. Its swarmd may be unable to see the path, such as from inside a
+   * container.
+   */
   isHere: (source: string) => boolean;
 }
 
-/** A file or folder that is a volume of its own. */
+/** A file or folder of the project that is a volume of its own. */
 export interface VolumeRoot {
-  /** Absolute, on this machine. */
+  /** The absolute path on this machine. */
   source: string;
   volume: string;
-  /** Of the top-level volume whose `x-folder` names it. */
+  /** The key of the top-level volume whose `x-folder` names this path. */
   key?: string | undefined;
 }
 
 export interface Layout {
-  /** The path on the hosts, by the path on this machine. */
+  /** The paths that stay bind mounts: the path on the hosts, by the path on this machine. */
   onHosts: ReadonlyMap<string, string>;
   roots: readonly VolumeRoot[];
-  /** The roots whose data tasks have so far written to a path of the hosts. `source`: that mount, at or within the root. */
+  /**
+   * The `x-folder` roots whose data tasks have so far written to a host path. `source`: the mounted path, at or within
+   * the root.
+   */
   leavingHosts: readonly { root: VolumeRoot; source: string; hostPath: string }[];
 }
 
 export const deployedMounts = ({ specs }: Pick<Deployed, 'specs'>): ProjectMount[] =>
   specs.flatMap(({ task_template }) => task_template.container_spec.project_mounts);
 
-/** Returns the paths on the hosts that each mount may mean, the likelier first. None if it is the project's already. */
+/**
+ * Returns the host paths that each mounted path may stand for, the most likely first. The list is empty if the path is
+ * already deployed as a volume or a copy.
+ */
 export function hostCandidates(project: Project, deployed: Deployed): Map<string, string[]> {
   const known = knownRoots(project, deployed);
   const sent = new Set(deployedMounts(deployed).map(({ path }) => absolutePath(project, path)));
@@ -71,12 +83,13 @@ export function hostCandidates(project: Project, deployed: Deployed): Map<string
 export const isNewRoot = ({ volume }: VolumeRoot, deployed: Deployed): boolean =>
   !deployed.records.has(volume) && !deployedMounts(deployed).some((mount) => mount.volume === volume);
 
+/** Returns the nodes that meet the service's placement constraints. */
 export function nodesOpenTo(project: Project, service: string, nodes: readonly Node[]): Node[] {
   const constraints = project.services[service]?.deploy?.placement?.constraints ?? [];
   return nodes.filter((node) => matches(constraints.map(parseConstraint), node));
 }
 
-/** `converted`: paths that leave their hosts. */
+/** `converted`: the paths that stop being bind mounts of host paths (`--convert-folders`). */
 export function planLayout(
   project: Project,
   deployed: Deployed,
@@ -116,8 +129,9 @@ const derivedName = (project: Project, { stack }: Deployed, source: string): str
   projectVolumeName(stack, projectPath(project, source));
 
 /**
- * A path that has been a volume stays that volume, whatever is mounted above or below it later, or its data would be
- * hidden. It only becomes a copy again if nothing has written to it, and nothing can.
+ * Returns the paths that are volumes already. Such a path stays that volume, whatever is mounted above or below it
+ * later, or its data would be hidden. It becomes a copy again only if nothing has written to it, and no mount of it is
+ * writable.
  */
 function knownRoots(project: Project, deployed: Deployed): VolumeRoot[] {
   const mounted = mountedPaths(project);
@@ -138,7 +152,10 @@ function knownRoots(project: Project, deployed: Deployed): VolumeRoot[] {
 
 const ancestorsOf = (path: string): string[] => (path === '/' ? [] : [path, ...ancestorsOf(posix.dirname(path))]);
 
-/** Returns what the services mount there now, if that is this path of a checkout, perhaps of one in another place. */
+/**
+ * Returns the host paths that the services now bind-mount at the same targets, if they look like this path in some
+ * checkout of the project.
+ */
 function deployedSources(project: Project, { source, uses }: MountedPath, { stack, specs }: Deployed): string[] {
   const ending = projectPath(project, source).replace(/^(\.\.?(\/|$))+/, '');
   return uses.flatMap(({ service, target }) => {
@@ -149,6 +166,7 @@ function deployedSources(project: Project, { source, uses }: MountedPath, { stac
   });
 }
 
+/** Returns the host path to bind-mount for a path of the project, or undefined if it becomes a volume or a copy. */
 function hostPathOf(
   project: Project,
   mounted: MountedPath,
@@ -169,12 +187,13 @@ function hostPathOf(
       holders.get(path)?.includes(id) ?? false;
   const [kept] = present;
   if (kept !== undefined) {
-    // Another checkout takes over only on the same hosts. One on another host has none of the data.
+    // Another checkout replaces the deployed path only if it is on the same hosts. A checkout on another host has none
+    // of the data.
     const homes = mounted.uses.flatMap(openTo).filter(has(kept));
     return (homes.length > 0 ? homes.every(has(found)) : !isInDoubt) ? found : kept;
   }
   if (mounted.uses.some(({ isWritable }) => isWritable)) return found;
-  // A service that only reads gets a copy, if its tasks could not go to the nodes that have the path.
+  // A read-only path is copied instead, if a service's tasks could not run on the nodes that have the path.
   const isServed = (use: MountedPath['uses'][number]): boolean =>
     project.services[use.service]?.deploy?.mode?.startsWith('global')
       ? openTo(use).every(has(found))

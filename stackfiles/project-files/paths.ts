@@ -1,35 +1,38 @@
-/** The paths of a project that its services mount. Pure. */
+/** Helpers for the paths of a project that its services bind-mount. Pure. */
 import { posix } from 'node:path';
 import { groupBy } from '../../lib/group-by.js';
 import type { Project } from '../project.js';
 import type { MountConfig } from '../schema/mounts.js';
 
-/** Returns "./conf", "../shared" or "." for an absolute path. It is the same in every checkout. */
+/**
+ * Converts an absolute path to a project path such as "./conf", "../shared" or ".", which is the same in every
+ * checkout.
+ */
 export function projectPath({ source: { folder } }: Project, absolute: string): string {
   const path = posix.relative(folder, absolute);
   return path === '' ? '.' : path === '..' || path.startsWith('../') ? path : `./${path}`;
 }
 export const absolutePath = ({ source: { folder } }: Project, path: string): string => posix.resolve(folder, path);
 
-/** Returns the way from a folder down to a path: "" for the folder itself. Undefined: the path is not in it. */
+/** Returns `path` relative to `folder`: "" for the folder itself, and undefined if the path is outside it. */
 export function below(folder: string, path: string): string | undefined {
   const way = posix.relative(folder, path);
   return way === '..' || way.startsWith('../') ? undefined : way;
 }
 
-/** Returns the absolute source of a bind mount of the project. */
+/** Returns the absolute source of a mount, if it is a bind mount of a project path. */
 export const projectSourceOf = (
   { source: { projectPaths } }: Project,
   { type, source = '' }: MountConfig,
 ): string | undefined => (type === 'bind' && projectPaths.has(source) ? source : undefined);
 
 export interface MountedPath {
-  /** Absolute, on this machine. */
+  /** The absolute path on this machine. */
   source: string;
   uses: { service: string; target: string; isWritable: boolean }[];
 }
 
-/** Each folder comes before the paths in it. */
+/** Lists the project paths that services mount. Each folder comes before the paths in it. */
 export function mountedPaths(project: Project): MountedPath[] {
   const uses = Object.entries(project.services).flatMap(([service, { volumes = [] }]) =>
     volumes.flatMap((mount) => {
@@ -48,7 +51,7 @@ export const declaredFolders = ({ volumes }: Project): Map<string, string> =>
     Object.entries(volumes).flatMap(([key, { 'x-folder': source }]) => (source === undefined ? [] : [[source, key]])),
   );
 
-/** Returns the one of `folders` that is nearest above the path, or is that path. */
+/** Returns the deepest of `folders` that contains the path, or is that path. */
 export function innermost<Folder extends { source: string }>(
   folders: readonly Folder[],
   path: string,

@@ -1,43 +1,53 @@
-/** How a deploy reads the files of its project. Paths are as `projectPath` writes them. */
+/**
+ * The interface through which a deploy reads the files of its project. Paths are relative to the project, such as
+ * "./conf".
+ */
 
 export interface ProjectReader {
   exists(path: string): boolean;
-  /** Also for a path that is ignored. Undefined: it is missing, or this user cannot see it. */
+  /** Also works for an ignored path. Undefined: the path is missing, or this user cannot see it. */
   isFile(path: string): boolean | undefined;
   /**
-   * Lists a mounted file or folder. `without`: paths in it whose content is mounted from elsewhere. Throws
+   * Lists a mounted file or folder. `without`: subpaths to skip, since their content is mounted from elsewhere. Throws
    * PROJECT_LINK_LEAVES and FILE_UNREADABLE.
    */
   list(path: string, options: { isWritable: boolean; without: readonly string[] }): Listing | 'missing' | 'ignored';
 }
 
 /**
- * `left out`: by `.swarmignore`, or as this machine's data. `private`: an env file, or one that git ignores, so that other
- * checkouts lack it. `included`: `.swarmignore` names it with "!".
+ * How the ignore rules treat a path:
+ * - `tracked`: an ordinary file.
+ * - `private`: an env file, or a file that git ignores, so that other checkouts lack it.
+ * - `left out`: not uploaded, because `.swarmignore` lists it or it is local data.
+ * - `included`: `.swarmignore` names it with "!".
  */
 export type Tracking = 'tracked' | 'private' | 'left out' | 'included';
 
 export interface Listing {
-  /** Its name if it is a file, and "" for a folder. */
+  /** The name of the mounted path if it is a file, and "" for a folder. */
   file: string;
-  /** Whether it has more than empty folders and placeholders such as ".gitkeep". */
+  /** Whether the mount contains more than empty folders and placeholders such as ".gitkeep". */
   hasFiles: boolean;
-  /** What programs on this machine keep in a writable mount. It is never sent. */
+  /** Data that local programs, such as databases, keep in a writable mount. It is never uploaded. */
   localData: { path: string; what: string }[];
-  /** Paths of sockets, pipes and devices, which cannot be sent. */
+  /** Paths of sockets, pipes and devices, which cannot be uploaded. */
   special: string[];
-  /** For a path within the folder, which need not exist. */
+  /** Classifies a path within the folder. The path need not exist. */
   trackingOf(path: string, isFolder: boolean): Tracking;
   /** Reads the files. Throws PROJECT_FILES_TOO_LARGE. */
   read(): LocalFileset;
 }
 
+/** One mounted file or folder, ready for upload. `digest` is that of its manifest. */
 export interface LocalFileset {
   digest: string;
-  /** The text of its manifest. */
+  /** The text of the manifest, which lists the files. */
   manifest: string;
-  /** Set if `pack` has only a part of it, which the managers complete with deployed files: the digests of both. */
+  /**
+   * Set if `pack` yields only a part of the fileset, which the managers complete with deployed files. Has the digests
+   * of both parts.
+   */
   parts?: { packed: string; deployed: string };
-  /** Throws PROJECT_FILE_CHANGED. */
+  /** Yields the archive to upload. Throws PROJECT_FILE_CHANGED. */
   pack(): AsyncIterable<Buffer>;
 }

@@ -1,4 +1,7 @@
-/** Gathers what the cluster and this machine have, and gives each mounted path of the project its form. Changes nothing. */
+/**
+ * Resolves the bind mounts of project paths for a deploy, from the state of the cluster and the local files. Each path
+ * stays a bind mount on the hosts, becomes a volume (a "root"), or is uploaded as a read-only copy. Changes nothing.
+ */
 import { posix } from 'node:path';
 import { hasCode, swarmError } from '../../lib/errors.js';
 import { collect } from '../../lib/listing.js';
@@ -54,18 +57,21 @@ type Access = ClusterAccess<
 
 export interface HostMount {
   path: string;
-  /** Names of the nodes that have it. */
+  /** The names of the nodes that have the path. */
   nodes: readonly string[];
 }
 
 export interface ProjectFiles {
-  /** Converts the project, or one that differs from it in its images. */
+  /**
+   * Converts the project to specifications with the resolved mounts. The project may differ from the resolved one in
+   * its images.
+   */
   convert(project: Project): StackSpecs;
-  /** What this machine can send. */
+  /** The files and folders that this machine can upload. */
   filesets: readonly LocalFileset[];
-  /** The paths of the project that stay on the hosts, by their paths there. */
+  /** The project paths that stay bind mounts, by their paths on the hosts. */
   onHosts: ReadonlyMap<string, HostMount>;
-  /** What the nodes copy into volumes before the first service changes. */
+  /** The host folders that nodes copy into volumes before the first service changes. */
   converted: readonly ConvertedFolder[];
   warnings: readonly string[];
 }
@@ -74,11 +80,11 @@ interface Input {
   stack: string;
   project: Project;
   reader: ProjectReader;
-  /** This machine is no node. */
+  /** This machine is not a node. */
   isRemote: boolean;
-  /** Paths that would stay on their hosts become volumes and copies. */
+  /** Turns paths that would stay bind mounts into volumes and copies. */
   convertFolders?: boolean | undefined;
-  /** Paths in the project whose volumes get its files, although they hold data. */
+  /** Project paths whose volumes get the project's files, although they hold data. */
   editable?: readonly string[] | undefined;
 }
 
@@ -153,7 +159,8 @@ async function resolveOwnPaths(access: Access, input: Input): Promise<ProjectFil
   const services = Object.values(rewrite(project).services);
   const isShared = (root: VolumeRoot): boolean =>
     services.filter(({ volumes = [] }) => volumes.some(({ source }) => source === keyOfRoot(root))).length > 1;
-  // The store may not know of data that an earlier cluster has left on a node.
+  // A bound volume keeps its tasks on one node from the start. The nodes' answer counts too, since the store may not
+  // know of data that an earlier cluster has left there.
   const isBound = (root: VolumeRoot): boolean =>
     isShared(root) ||
     origins.has(root.volume) ||
@@ -200,7 +207,7 @@ async function readDeployed({ cluster, call }: Access, stack: string): Promise<D
     cluster.listVolumes({}, call),
     cluster.findProjectVolumes({ stack, names: [] }, call),
   ]);
-  // Services that a deploy has left out name older files.
+  // Newest first, since services that a deploy has left out still refer to older files.
   const specs = (await collect(listed.services))
     .map(({ service }) => service)
     .sort((a, b) => b.spec_version.index - a.spec_version.index)
@@ -219,7 +226,7 @@ async function readHosts({ cluster, call }: Access, paths: string[]): Promise<Om
     const holders = new Map(found.paths.map(({ path, node_ids }) => [path, node_ids]));
     return { nodes: await collect(nodes), holders, isInDoubt: found.unanswered_node_ids.length > 0 };
   } catch (error) {
-    if (hasCode(error, 'ACCESS_REFUSED')) return unknown; // the role deploy cannot mount paths of hosts anyway
+    if (hasCode(error, 'ACCESS_REFUSED')) return unknown; // the role `deploy` cannot mount host paths
     throw error;
   }
 }
@@ -231,8 +238,8 @@ async function findVolumes({ cluster, call }: Access, stack: string, roots: read
 }
 
 /**
- * Returns the roots that are single files, among those for which neither a listing nor a service tells. Other checkouts
- * often lack an ignored file, so the history of a removed stack is asked too.
+ * Returns the roots that are single files, among the roots that have neither a listing nor a deployed mount. Other
+ * checkouts often lack an ignored file, so the history of a removed stack is consulted too.
  */
 async function findSingleFiles(
   { cluster, call }: Access,
@@ -272,7 +279,7 @@ function contentInputs({ project, reader }: Input, { layout: { roots }, origins 
     try {
       return { path, listing: reader.list(path, { isWritable: root !== undefined, without }), deployed: mount };
     } catch (error) {
-      // Data is not sent. So its original may be a link to another disk, or in a folder that only root can enter.
+      // Data is not uploaded. So the local path may be a link to another disk, or in a folder that only root can enter.
       const isData =
         root && (origins.has(root.volume) || (deployed.records.has(root.volume) && (mount?.is_data ?? true)));
       if (!isData || !(hasCode(error, 'PROJECT_LINK_LEAVES') || hasCode(error, 'FILE_UNREADABLE'))) throw error;
@@ -298,7 +305,10 @@ function editableRoots({ project, editable = [] }: Input, roots: readonly Volume
   return new Set(editable.map(rootAt));
 }
 
-/** Returns the volumes that a failed conversion may have filled. Tasks have gone on with the originals since. */
+/**
+ * Returns the volumes that a failed conversion may have filled. They are stale, since tasks have kept using the host
+ * folders.
+ */
 async function abandonedCopies({ cluster, call }: Access, deployed: Deployed): Promise<string[]> {
   const { revisions } = await cluster.listStackRevisions({ stack: deployed.stack, with_services: false }, call);
   return revisions
@@ -306,7 +316,10 @@ async function abandonedCopies({ cluster, call }: Access, deployed: Deployed): P
     .flatMap(({ volume }) => (deployed.records.has(volume) ? [] : volume));
 }
 
-/** The files of this machine must not take the place of a host's data, nor that the place of a volume's. */
+/**
+ * Prevents data loss for paths that stop being bind mounts: local files must not replace a host folder's data, and a
+ * host folder must not replace a volume's data.
+ */
 function checkLeavingHosts(
   project: Project,
   { layout, origins }: Conversion,
@@ -326,7 +339,7 @@ function checkLeavingHosts(
   }
 }
 
-/** For the paths that leave their hosts, where the user may have edited them. */
+/** Warns about paths that stop being bind mounts of another checkout, where the user may have edited them. */
 function otherCheckoutWarnings(
   { project, isRemote }: Input,
   before: Layout,
@@ -340,7 +353,7 @@ function otherCheckoutWarnings(
   });
 }
 
-/** A user who deploys from another checkout would expect its edits to arrive. */
+/** Warns about paths that stay bind mounts of another checkout. The user would expect local edits to be deployed. */
 function hostWarnings({ project, isRemote }: Input, { onHosts }: Layout, hosts: HostFacts): string[] {
   return [...onHosts].flatMap(([source, hostPath]) => {
     if (hostPath === source && !isRemote) return [];

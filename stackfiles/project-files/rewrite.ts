@@ -1,4 +1,7 @@
-/** Rewrites a stack to the layout of its project's paths. Pure. */
+/**
+ * Rewrites the bind mounts of project paths to what the layout has decided: host paths, volumes or read-only copies. A
+ * root is a project path that is a volume of its own. Pure.
+ */
 import { posix } from 'node:path';
 import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
@@ -7,10 +10,13 @@ import type { MountConfig } from '../schema/mounts.js';
 import type { Layout, VolumeRoot } from './layout.js';
 import { below, declaredFolders, innermost, projectSourceOf } from './paths.js';
 
-/** No key of a stack file has a slash. */
+/** Returns the root's key under `volumes`. A path cannot collide with a real key, since keys contain no slash. */
 export const keyOfRoot = ({ key, source }: Pick<VolumeRoot, 'key' | 'source'>): string => key ?? source;
 
-/** Returns the project with volumes in the place of its roots. `fileOf` returns the name of a root that is a file, or "". */
+/**
+ * Returns the project with volume mounts in place of the bind mounts of roots. `getFileName` returns the name of a root
+ * that is a single file, and "" for a folder.
+ */
 export function withVolumes(
   project: Project,
   { onHosts, roots }: Pick<Layout, 'onHosts' | 'roots'>,
@@ -21,7 +27,7 @@ export function withVolumes(
     source: keyOfRoot(root),
     ...(target !== undefined && { target }),
     ...(read_only && { read_only }),
-    // A bind mount hides what the image has there.
+    // Like a bind mount, the volume hides the image's files at the target.
     volume: { nocopy: true, ...((subpath || fileOf(root)) && { subpath: subpath || fileOf(root) }) },
   });
   const rewritten = (mount: MountConfig, all: readonly MountConfig[]): MountConfig[] => {
@@ -30,7 +36,7 @@ export function withVolumes(
     const hostPath = onHosts.get(source);
     if (hostPath !== undefined) return [{ ...mount, source: hostPath }];
     const root = innermost(roots, source);
-    // The task sees the volumes within its folder too, unless it mounts something else there.
+    // A task that mounts a folder also gets the volumes within that folder, unless it mounts something else there.
     const nested = roots.flatMap((inner) => {
       const way = below(source, inner.source);
       const target = posix.join(mount.target ?? '', way ?? '');
@@ -57,7 +63,7 @@ export function withVolumes(
   };
 }
 
-/** Returns the project as the checks of `x-backup` and the like must see it: its services mount the volumes with `x-folder`. */
+/** Returns the project as the checks of volume policies must see it: its services mount the `x-folder` volumes. */
 export function withDeclaredVolumes(project: Project): Project {
   const roots = [...declaredFolders(project)].map(([source, key]) => ({
     source,
@@ -70,11 +76,14 @@ export function withDeclaredVolumes(project: Project): Project {
 export interface ProjectMounts {
   /** By the name of the volume. */
   volumes: ReadonlyMap<string, ProjectMount>;
-  /** By the absolute path. They have no target yet. */
+  /** By absolute path. These mounts have no target yet. */
   copies: ReadonlyMap<string, ProjectMount>;
 }
 
-/** Says what the service's project volumes get, and replaces the bind mounts that become copies. */
+/**
+ * Adds `project_mounts`, which tells nodes which files the service's volumes and copies get. Removes the bind mounts
+ * that become copies.
+ */
 export function withProjectMounts(spec: ServiceSpecInput, { volumes, copies }: ProjectMounts): ServiceSpecInput {
   const container = spec.task_template?.container_spec;
   const all = container?.mounts ?? [];

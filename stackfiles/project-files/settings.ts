@@ -1,6 +1,7 @@
 /**
- * Tells settings from data in a folder of a host, where nothing records who has written a file. In doubt it is data: a
- * deploy from another checkout would replace or delete files that count as the project's. Pure.
+ * Guesses whether a host folder holds only settings or also data, since nothing records who wrote its files. A doubtful
+ * folder counts as data: files that count as the project's would be replaced or deleted by a deploy from another
+ * checkout. Pure.
  */
 import { isPlaceholder, parseManifest } from '../../model/project/manifest.js';
 import type { Listing } from './reader.js';
@@ -9,12 +10,12 @@ const SETTINGS_FILE = /(\.(conf|cnf|cfg|ini|toml|env|properties)|\/Caddyfile)$/i
 const SETTINGS_WORD = /(^|[^a-z])(conf|configs?|configuration|settings|etc)([^a-z]|$)/i;
 /** Programs also keep their data in these formats, but hardly in a file that is mounted by itself. */
 const SINGLE_FILE = /\.(ya?ml|xml|php|py|js|sh)$/i;
-/** Programs write these beside their settings. */
+/** Programs generate these files beside their settings. */
 const GENERATED = /(\.(pem|key|crt|log|pid)|\/acme\.json)$/i;
 /** Programs keep their state in these formats, also in a folder that is named like settings. */
 const STATE = /\.(json|csv|db|dat)$/i;
 
-/** Throws the errors of the listing. */
+/** Throws the errors of `listing.read`. */
 export function holdsOnlySettings(path: string, listing: Listing): boolean {
   if (!listing.hasFiles || listing.localData.length > 0) return false;
   return [...parseManifest(listing.read().manifest)].every(([inner, entry]) => {

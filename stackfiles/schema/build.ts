@@ -26,7 +26,7 @@ import {
 } from './read.js';
 import type { Field, ReadContext, Reader } from './read.js';
 
-/** A repository of git, an archive on a server, or an image. */
+/** Whether this is a git repository, an archive on a server, or an image, rather than a local path. */
 const isUrl = (place: string): boolean => /^([a-z][a-z0-9+-]*:\/\/|git@|github\.com\/)/.test(place);
 
 const placeOf = (written: string, node: StackNode, context: ReadContext): string =>
@@ -39,7 +39,7 @@ const place: Reader<string> = accepting(scalar('path or URL'), (node, context) =
 
 const pairs = mapOrPairs(null);
 
-/** Reads a mapping or a list of pairs. `valueOf` completes each value, and returns null to leave the pair out. */
+/** Reads a mapping or a list of pairs. `resolveValue` computes each value, and returns null to leave the pair out. */
 function pairsWith(
   valueOf: (name: string, written: string | null, node: StackNode, context: ReadContext) => string | null,
 ): Reader<Record<string, string>> {
@@ -125,10 +125,12 @@ const buildKeys = record({
   sbom: attestation,
 });
 
-/** Paths on this machine are absolute. */
+/** All local paths in it are absolute. */
 export type BuildConfig = NonNullable<ReturnType<typeof buildKeys>> & { context: string };
 
-/** Returns the value as it was written, for `stack config`. Only a deploy that builds checks it, with `readBuild`. */
+/**
+ * Returns the value as it was written, for `stack config`. Only a deploy that builds validates it, with `readBuild`.
+ */
 export const build: Reader<unknown> = accepting(either(place.form, buildKeys.form), (node) =>
   node.kind === 'scalar' && typeof node.value === 'string' ? { context: node.value } : plainValue(node),
 );

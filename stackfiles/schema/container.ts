@@ -1,4 +1,4 @@
-/** Options of a service's container whose values have a syntax of their own. */
+/** Readers for the container options of a service whose values have a syntax of their own. */
 import { parseSecurityOption } from './security-options.js';
 import { bytes } from './deploy.js';
 import { either, listOf, numeric, scalar } from './form.js';
@@ -28,7 +28,7 @@ import { cannotRead } from '../problems.js';
 import { shellWords } from './shell-words.js';
 
 /**
- * Reads a list of words, or a line that is split like a shell does it. An empty value means the image's own command.
+ * Reads a list of arguments, or a string that is split as a shell would. An empty value means the image's own command.
  */
 export const command: Reader<string[]> = accepting(either(text.form, listOf(text.form)), (node, context) => {
   if (isEmptyScalar(node)) return [];
@@ -39,12 +39,12 @@ export const command: Reader<string[]> = accepting(either(text.form, listOf(text
   return 'error' in split ? invalid(node, context, split.error) : split.words;
 });
 
-/** An empty list or text turns off the entry point of the image. A key without a value keeps it. */
+/** An empty list or string turns off the image's entry point. A key without a value keeps that entry point. */
 export const entrypoint: Reader<string[]> = withEmpty(
   withZero(accepting(command.form, (node, context) => (isEmptyScalar(node) ? undefined : command(node, context)))),
 );
 
-/** A line for the shell, or the words of a command. */
+/** Reads a string that runs in a shell, or a list of arguments. */
 export const shellCommand: Reader<string | string[]> = accepting(
   either(scalar('text'), listOf(textOrNumber.form)),
   (node, context) => {

@@ -7,7 +7,7 @@ export interface Dependency {
   condition: 'service_started' | 'service_healthy' | 'service_completed_successfully';
   /** If false, the dependency is ignored when the service does not exist. */
   required: boolean;
-  /** For `docker compose` only: a stack's service restarts only when it changes itself. */
+  /** For `docker compose` only. In a stack, a service restarts only when its own specification changes. */
   restart: boolean;
 }
 

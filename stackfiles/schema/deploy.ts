@@ -40,7 +40,7 @@ const minusOne = scalar(['-1'], { pattern: /^-1$/, numbers: { minimum: -1, maxim
 const cpusForm = scalar('number', { pattern: /^[\d.]+$/, numbers: { minimum: 0 } });
 const percentageForm = scalar('percentage', { pattern: /^\d+\s*%?$/, numbers: { whole: true, minimum: 0 } });
 
-/** Nanoseconds. */
+/** Reads a duration such as "1m30s". Returns nanoseconds. */
 export const duration: Reader<number> = accepting(durationForm, (node, context) => {
   const value = textOrNumber(node, context);
   if (value === undefined) return undefined;
@@ -57,7 +57,7 @@ export const duration: Reader<number> = accepting(durationForm, (node, context) 
   return context.problems.add('VALUE', node.at, `${node.path}: the duration ${formatDuration(parsed)} is negative`);
 });
 
-/** Reads a number of bytes, or a text with a unit. Returns bytes. */
+/** Reads a number of bytes, or a size with a unit. Returns bytes. */
 export const bytes: Reader<number> = accepting(sizeForm, (node, context) => {
   const value = textOrNumber(node, context);
   if (value === undefined) return undefined;
@@ -140,7 +140,7 @@ const resourceKeys = record({
   ),
 });
 
-/** Generic resources are reserved by count. A task gets specific ones when its node is chosen. */
+/** Generic resources are reserved by count. A task gets specific units when it is scheduled. */
 const genericResource: Reader<NonNullable<ReturnType<typeof resourceKeys>>> = accepting(
   resourceKeys.form,
   (node, context) => {
@@ -153,7 +153,7 @@ const genericResource: Reader<NonNullable<ReturnType<typeof resourceKeys>>> = ac
   },
 );
 
-/** Values of `restart` that people also write here. */
+/** Values of `restart` that people also write in `restart_policy.condition`, with their equivalents. */
 const conditions = new Map([
   ['always', 'any'],
   ['unless-stopped', 'any'],
@@ -210,7 +210,7 @@ const quorum = accepting<string | false>(quorumForm, (node, context) => {
   return isGroupName(value) ? value : invalid(node, context, `"${value}" is neither false nor ${GROUP_NAME_FORM}`);
 });
 
-/** Returns a reader for a value above 0, or for a word that stands in its place. */
+/** Returns a reader for a value above 0, or for the keyword `word` instead. */
 function aboveZeroOr<const Word extends string>(word: Word, reader: Reader<number>, expected: string) {
   return accepting<number | Word>(either(reader.form, words(word)), (node, context) => {
     const written = node.kind === 'scalar' ? String(node.value) : '';

@@ -25,7 +25,7 @@ export interface DevicePath {
 
 const devicePermissions = /^(?!.*(.).*\1)[rwm]{1,3}$/;
 
-/** "SOURCE[:TARGET[:PERMISSIONS]]". */
+/** Parses "SOURCE[:TARGET[:PERMISSIONS]]". */
 export function parseDevice(spec: string): DevicePath | { error: string } {
   if (/^[^/:=]+\/[^/:=]+=/.test(spec)) {
     return {

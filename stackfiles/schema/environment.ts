@@ -1,4 +1,7 @@
-/** Variables and labels of a service that come from files, and from the environment of the user who deploys. */
+/**
+ * Resolves a service's variables and labels from `env_file`, `label_file` and the environment of the user who deploys.
+ * An env file can also be imported into the cluster, whose stored variables then replace or override it.
+ */
 import { placeholdersIn } from '../../model/variables/placeholders.js';
 import { parseDotenv } from '../variables/dotenv.js';
 import { parseEnvFile, type EnvFile, type EnvFileUse } from '../variables/env-file.js';
@@ -44,7 +47,9 @@ export const envFile: Reader<EnvFileConfig[]> = accepting(either(scalar('path'),
   node.kind === 'list' ? envFileList(node, context) : textOrTexts(node, context),
 );
 
-/** Allows a path twice, because it means another file in another folder. */
+/**
+ * Allows duplicates, because the same relative path means different files if it comes from files in different folders.
+ */
 export const labelFile: Reader<string[]> = accepting(textOrTexts.form, (node, context) =>
   node.kind === 'list' ? list(text)(node, context) : textOrTexts(node, context),
 );
@@ -92,13 +97,13 @@ export function resolveEnvironment(
   return Object.fromEntries([...resolved].sort(([a], [b]) => compareText(a, b)));
 }
 
-/** Variables that an env file may refer to, beside those of the stack file. */
+/** The variables that an env file may refer to, in addition to those of the stack file. */
 interface Known {
   /** The service's `environment`, which takes precedence over env files. */
   own: Environment;
   /** Variables of earlier env files. */
   earlier: Map<string, string>;
-  /** As in `EnvFileUse`. */
+  /** Collects, by key, the names of the unset variables that its value refers to. */
   unset: Map<string, string>;
 }
 
@@ -106,8 +111,8 @@ const withValue = (variables: Readonly<Record<string, string | null>>): Environm
   Object.fromEntries(Object.entries(variables).flatMap(([name, value]) => (value === null ? [] : [[name, value]])));
 
 /**
- * Returns the value of a variable that the file names without a value. It comes from the environment of the user who
- * deploys, where an empty value counts too.
+ * Returns the value of a variable that the file lists without a value. The value comes from the environment of the user
+ * who deploys, where an empty value counts too.
  */
 export function inherited(name: string, node: StackNode, context: ReadContext): string | null {
   const value = lookupIn(node.origin, context.warnings)(name);
@@ -116,7 +121,7 @@ export function inherited(name: string, node: StackNode, context: ReadContext): 
   return null;
 }
 
-/** Escapes a literal value if the values beside it may still be templates. */
+/** Escapes `$` in a literal value if interpolation is skipped, since the values around it are still templates. */
 function literal(value: string, { skipInterpolation }: ReadContext): string {
   return skipInterpolation ? value.replaceAll('$', '$$$$') : value;
 }
@@ -142,7 +147,7 @@ function items(node: StackNode | undefined): StackNode[] {
   return node?.kind === 'list' ? node.items : node ? [node] : [];
 }
 
-/** Adds the variables of the file to `known`. Stored ones take precedence, and stand in for a file that is missing. */
+/** Adds the file's variables to `scope`. Stored variables take precedence, and replace a file that is missing. */
 function readEnvFile(config: EnvFileConfig, node: StackNode, context: ReadContext, known: Known): EnvFileUse {
   const { stored } = context;
   const { path = '', required = true, format } = typeof config === 'string' ? { path: config } : config;

@@ -4,7 +4,10 @@ import type { Reader } from './read.js';
 
 const olderForm = record({ name: field(text, 'The older way to write `name`.') });
 
-/** Reads `external`: whether the object exists outside the stack. The older form also contains its name. */
+/**
+ * Reads `external`: whether the object is managed outside the stack. The legacy form, `external: {name: …}`, also
+ * contains the object's name.
+ */
 export const externalOrOwn: Reader<{ external: true; name?: string } | { external: false }> = accepting(
   either(flag.form, olderForm.form),
   (node, context) => {

@@ -1,6 +1,7 @@
 /**
- * What a reader accepts, as data. `npm run docs` makes the reference of keys and the JSON Schema from it. A form may
- * allow more than its reader, which has the last word, but never less.
+ * A form is the schema of a YAML value, as data: it describes what a reader (read.ts) accepts. `npm run docs` generates
+ * the reference of keys and the JSON Schema from the forms. A form may allow more than its reader, which does the
+ * actual validation, but never less.
  */
 
 export type Form =
@@ -15,9 +16,9 @@ export type Form =
 
 export interface ScalarForm {
   kind: 'scalar';
-  /** What the reference calls such values: a name, or the usual values themselves. */
+  /** How the reference describes such values: the name of a type, or a list of the usual values. */
   shown: string | readonly string[];
-  /** The texts that are accepted. Default: all. JSON Schema has no flags for patterns. */
+  /** The strings that are accepted. Default: all. The pattern must have no flags, since JSON Schema has none. */
   pattern?: RegExp;
   /** The numbers that are accepted. Default: none. */
   numbers?: Numbers;
@@ -38,7 +39,7 @@ export interface RecordForm {
 
 export interface FieldForm {
   form: Form;
-  /** What the key does, or why it does nothing or is refused. */
+  /** What the key does, or why it is ignored or refused. */
   about: string;
   isRequired?: true;
   isIgnored?: true;
@@ -51,7 +52,7 @@ export function scalar(shown: ScalarForm['shown'], accepts: Omit<ScalarForm, 'ki
 export const words = (...allowed: readonly string[]): ScalarForm =>
   scalar(allowed, { pattern: new RegExp(`^(${allowed.join('|')})$`) });
 
-/** Returns a pattern for these words in upper or lower case. */
+/** Returns a case-insensitive pattern for these words, without using a flag. */
 export function inAnyCase(allowed: readonly string[]): RegExp {
   const choices = allowed.join('|').replace(/[a-z]/g, (letter) => `[${letter}${letter.toUpperCase()}]`);
   return new RegExp(`^(${choices})$`);
@@ -59,7 +60,7 @@ export function inAnyCase(allowed: readonly string[]): RegExp {
 
 const numberAsText = /^\s*([-+]?(\d+\.?\d*|\.\d+)([eE][-+]?\d+)?|0[xXoObB][\da-fA-F]+)\s*$/;
 
-/** Numbers, also in quotes. */
+/** Accepts numbers, also in quotes. */
 export const numeric = (shown: string, numbers: Numbers = {}): ScalarForm =>
   scalar(shown, { pattern: numberAsText, numbers });
 
@@ -73,7 +74,7 @@ export function withFields(record: RecordForm, more: RecordForm['fields']): Reco
   return { kind: 'record', fields: { ...record.fields, ...more } };
 }
 
-/** Returns the forms that a value can have, none of which is an `either`. */
+/** Flattens nested `either` forms into the list of their alternatives. */
 export function choicesOf(form: Form): Exclude<Form, { kind: 'either' }>[] {
   return form.kind === 'either' ? form.forms.flatMap(choicesOf) : [form];
 }

@@ -127,7 +127,7 @@ const longMount: Read<MountConfig> = (node, context) => {
   return value;
 };
 
-/** Makes the source absolute. A relative one starts at the folder of the stack file, and ~ is $HOME. */
+/** Makes the source absolute. A relative source starts at the folder of the stack file, and ~ is $HOME. */
 function resolveBind(value: MountConfig, node: StackNode, context: ReadContext): MountConfig | undefined {
   const { source = '' } = value;
   const refusal = windowsPath(source);
@@ -144,7 +144,10 @@ function resolveBind(value: MountConfig, node: StackNode, context: ReadContext):
   return { ...value, source: path };
 }
 
-/** Away from the nodes, `${PWD}/conf` can only mean the same as `./conf`. A template names a path of each node. */
+/**
+ * Whether the source is a path of the project, which a deploy may upload. On a machine that is not a node,
+ * `${PWD}/conf` can only mean the same as `./conf`. A source with a Go template is a path on each node.
+ */
 function namesProject(source: string, { origin }: StackNode, { isRemote }: ReadContext): boolean {
   if (source.includes('{{') || source.startsWith('~')) return false;
   return (
@@ -152,7 +155,7 @@ function namesProject(source: string, { origin }: StackNode, { isRemote }: ReadC
   );
 }
 
-/** Returns the texts unchanged, because `tmpfs` has only a short form. */
+/** Validates the items, and returns them unchanged, because `tmpfs` has only a short form. */
 export const tmpfs: Reader<string[]> = accepting(textOrTexts.form, (node, context) => {
   const specs = textOrTexts(node, context);
   for (const spec of specs ?? []) {

@@ -58,7 +58,8 @@ type NetworkKeys = NonNullable<ReturnType<typeof networkKeys>>;
 export type NetworkConfig = Omit<NetworkKeys, 'external' | 'enable_ipv4'> & { external?: true };
 
 /**
- * Keys that configure a network. They have no effect on an external one. Docker ignores them there without a warning.
+ * Keys that configure a network. They have no effect on an external network, where Docker ignores them without a
+ * warning.
  */
 const ownKeys = ['driver', 'driver_opts', 'ipam', 'internal', 'attachable', 'enable_ipv6', 'labels'] as const;
 
@@ -115,7 +116,7 @@ const attachment: Reader<Attachment | null> = accepting(either(attachmentKeys.fo
 
 const attachments = mapOf(attachment);
 
-/** Reads how a service joins networks, by their keys. null means without settings. */
+/** Reads a service's network attachments, by network key. null means an attachment without settings. */
 export const serviceNetworks: Reader<Record<string, Attachment | null>> = accepting(
   either(uniqueNames.form, attachments.form),
   (node, context) => {
@@ -128,7 +129,7 @@ export const serviceNetworks: Reader<Record<string, Attachment | null>> = accept
 
 const OF_SERVICE = /^service:(.+)$/;
 
-/** Returns the key of the service whose network namespace this one shares. */
+/** For `network_mode: service:NAME`, returns NAME: the service whose network namespace is shared. */
 export const networkOwnerOf = ({ network_mode = '' }: { network_mode?: string }): string | undefined =>
   OF_SERVICE.exec(network_mode)?.[1];
 

@@ -75,7 +75,7 @@ export function fileMode(): Reader<number> {
   });
 }
 
-/** Reads a secret or config that a service gets as a file. */
+/** Reads a grant: a secret or config that a service gets as a file. */
 export const grant: Reader<GrantConfig> = placed(either(scalar('name'), grantKeys.form), (node, context) => {
   if (node.kind !== 'map') {
     const source = text(node, context);
@@ -95,7 +95,7 @@ const filePath: Reader<string> = withEmpty(
   }),
 );
 
-/** Looks up the variable where its name is written, because an included file has variables of its own. */
+/** Looks the variable up in the scope of the file that names it, because an included file has variables of its own. */
 const variableName: Reader<string> = accepting(scalar('name'), (node, context) => {
   const name = text(node, context);
   const value = name === undefined ? undefined : lookupIn(node.origin, context.warnings)(name);
@@ -127,8 +127,8 @@ const sources = ['file', 'environment', 'content'] as const;
 export interface Definition {
   form: Form;
   /**
-   * `section`: all secrets or configs. Error messages suggest similar names from it, because a later file may misspell
-   * the name of an object that it should change.
+   * Returns the reader for one definition. `section`: all secrets or configs. Error messages suggest similar names from
+   * the section, because an override file may misspell the name of the object that it should change.
    */
   within(section: StackNode): Read<ObjectConfig>;
 }
@@ -157,7 +157,7 @@ function definition(keys: Reader<Keys>, known: readonly (typeof sources)[number]
         return { ...own, name: name ?? external.name ?? key, external: true };
       }
       const words = known.map((key) => `"${key}"`).join(', ');
-      // A refused source has been reported already.
+      // If a source key is present but invalid, its problem has been reported already.
       const entries = node.kind === 'map' ? [...sources, 'driver'].map((source) => node.entries.get(source)) : [];
       const tried = entries.some((entry) => entry && !saysNothing(entry.value));
       if (given.length === 0 && !tried) {

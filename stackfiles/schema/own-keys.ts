@@ -1,4 +1,8 @@
-/** Our `x-` keys of a service may stand beside `image` or under `deploy`. Each is read and printed in one of the two. */
+/**
+ * The extension keys that swarm-ts defines for a service (`x-route`, `x-canary` …) may be written at two levels:
+ * directly in the service, or under `deploy`. This file moves each key to its canonical level, where it is read and
+ * printed.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { assert, must } from '../../lib/assert.js';
 import type { Position, Problems } from '../problems.js';
@@ -9,7 +13,7 @@ import { isEmptyScalar } from './read.js';
 type Level = 'service' | 'deploy';
 const LEVELS = ['service', 'deploy'] as const;
 
-/** Where the project has each key. */
+/** The canonical level of each key. */
 const HOMES: Readonly<Record<string, Level>> = {
   'x-auto-update': 'deploy',
   'x-autoscale': 'deploy',
@@ -25,7 +29,7 @@ const HOMES: Readonly<Record<string, Level>> = {
 };
 const KEYS = Object.keys(HOMES);
 
-/** Returns the form of a service in which both levels have all of these keys. */
+/** Returns the schema of a service in which both levels accept all of these keys. */
 export function withOwnKeysTwice(service: RecordForm): RecordForm {
   const deploy = service.fields['deploy'];
   assert(deploy?.form.kind === 'record', 'deploy is a record');
@@ -34,7 +38,7 @@ export function withOwnKeysTwice(service: RecordForm): RecordForm {
   return withFields(service, { ...own, deploy: { ...deploy, form: withFields(deploy.form, own) } });
 }
 
-/** Moves the keys of `base` to the level where `override` has them, so that a merge finds them. */
+/** Moves the keys of `base` to the level where `override` has them, so that a merge matches them. */
 export function withOwnKeysAsIn(override: MapNode, base: MapNode): MapNode {
   return KEYS.reduce((service, key) => {
     const levels = LEVELS.filter((level) => entryAt(override, level, key));
@@ -43,7 +47,7 @@ export function withOwnKeysAsIn(override: MapNode, base: MapNode): MapNode {
   }, base);
 }
 
-/** Moves the keys of all services to their homes, after the last merge. */
+/** Moves the keys of all services to their canonical levels, after the last merge. */
 export function withOwnKeysAtHome(root: MapNode, problems: Problems): MapNode {
   const services = root.entries.get('services');
   if (services?.value.kind !== 'map') return root;
@@ -51,7 +55,7 @@ export function withOwnKeysAtHome(root: MapNode, problems: Problems): MapNode {
   return withEntry(root, 'services', { ...services, value });
 }
 
-/** Returns the path of a service's key as the files have it, for messages. */
+/** Returns the YAML path of a service's key at the level where the files have it, for messages. */
 export function ownKeyPath(places: ReadonlyMap<string, Position>, service: string, key: string): string {
   const [beside, under] = [`services.${service}.${key}`, `services.${service}.deploy.${key}`];
   const [home, other] = HOMES[key] === 'service' ? [beside, under] : [under, beside];
@@ -76,7 +80,7 @@ function entryAt(service: MapNode, level: Level, key: string): MapEntry | undefi
   return node?.kind === 'map' && node.tag !== 'reset' ? node.entries.get(key) : undefined;
 }
 
-/** Returns the service with the entry at these levels, and at no other. */
+/** Returns the service with the entry at these levels, and at no other level. */
 function placed(service: MapNode, entry: MapEntry, levels: readonly Level[]): MapNode {
   const { key, keyAt } = entry;
   const outer = withEntry(service, key, levels.includes('service') ? entry : undefined);

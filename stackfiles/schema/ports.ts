@@ -34,7 +34,10 @@ const portNumber: Reader<number> = accepting(portForm, (node, context) => {
   return invalid(node, context, `"${node.value}" is not a port from 0 to ${PORT_MAX}`);
 });
 
-/** Reads a port, or a range as text: `docker compose config` writes "8000-8002:80" that way. */
+/**
+ * Reads a port, or a range as a string. `docker compose config` writes the long form of "8000-8002:80" with such a
+ * range.
+ */
 const publishedPorts: Reader<number[]> = accepting(either(portForm, rangeForm), (node, context) => {
   const isRange = node.kind === 'scalar' && typeof node.value === 'string' && node.value.includes('-');
   const range = isRange ? parseRange(String(node.value)) : undefined;
@@ -43,7 +46,7 @@ const publishedPorts: Reader<number[]> = accepting(either(portForm, rangeForm), 
   return port ? [port] : undefined; // 0 means that the cluster chooses a port
 });
 
-/** Ignores case, as the engine does. */
+/** Reads one of the allowed words. Ignores case, as the engine does. */
 const word = <const T extends string>(...allowed: T[]): Reader<T> =>
   textAs(
     `one of ${allowed.join(', ')}`,

@@ -1,12 +1,17 @@
-/** The key `x-pre-deploy` of a service. */
+/**
+ * The key `x-pre-deploy` of a service: a command, such as a migration, that must succeed before the service is updated.
+ */
 import { command } from './container.js';
 import { accepting, invalid, wrong, type Reader } from './read.js';
 
 const QUOTED = /\\[^\n]|"(?:\\.|[^"\\])*"|'[^']*'/gs;
-/** What only a shell understands. A second line would be another command there. */
+/** Syntax that only a shell understands. To a shell, a second line would be another command. */
 const FOR_A_SHELL = /[;&|<>]|\n\s*\S/;
 
-/** As `command`. But `migrate && seed` would succeed without seeding, so it is refused. */
+/**
+ * Reads like `command`, but refuses shell syntax: no shell runs the command, so `migrate && seed` would succeed without
+ * seeding.
+ */
 export const preDeploy: Reader<string[]> = accepting(command.form, (node, context) => {
   if (node.kind === 'map') return wrong(node, context, 'a command, as text or a list');
   const words = command(node, context);

@@ -1,7 +1,7 @@
 /**
- * Small readers from which schemas are built. A reader checks a value and returns it in its normal form. For an invalid
- * value, it reports a problem with its position and returns undefined, so that the rest is still read. Each
- * reader also describes what it accepts (form.ts), and each key of a record what it does.
+ * Parser combinators from which the schema of stack files is built. A reader validates a YAML node, and returns its
+ * value in normal form. For an invalid value, it reports a problem with its position and returns undefined, so that the
+ * rest is still read. Each reader also has a `form`, which describes what it accepts for the generated docs (form.ts).
  */
 import { isAbsolute, join } from 'node:path';
 import { nearest, suggestion } from '../../lib/suggestion.js';
@@ -21,31 +21,35 @@ export interface ReadContext {
   fileExists(path: string): boolean;
   /** Keeps variables as they are written. */
   skipInterpolation: boolean;
-  /** As in `LoadInput`. */
+  /** The files were uploaded, and so have no folder that a node could share. */
   isUploaded: boolean;
+  /** The files are on a machine that is not a node. */
   isRemote: boolean;
-  /** The sources of the bind mounts that name a path of the project. */
+  /** Collects the sources of the bind mounts that refer to a path of the project. */
   projectPaths: Set<string>;
-  /** As in `ProjectSource`. */
+  /** Collects the sources of the short-form bind mounts that begin with `~`. */
   homePaths: Set<string>;
   /** Positions of list items that are checked after everything is read. */
   itemPlaces: WeakMap<object, Position>;
   /** Values of the variables that secrets and configs are made from, by the path of the key that names the variable. */
   variables: Map<string, string | undefined>;
   stored: StoredVariables;
-  /** What the env files have given to each service. */
+  /** The env files that each service has used, by the service's node. */
   envFiles: WeakMap<StackNode, EnvFileUse[]>;
   /** Seccomp profiles, by absolute path. */
   profiles: Map<string, string>;
   /** Warnings for the user. */
   warnings: Set<string>;
-  /** The parts of those warnings that begin with a place. */
+  /** The position and the bare message of each warning that has a position, by the warning's full text. */
   warningPlaces: Map<string, Position & { message: string }>;
-  /** Paths of keys that do not count as missing, because their values were refused or their names are misspelled. */
+  /**
+   * The YAML paths of keys whose values were invalid or whose names were misspelled. They are not reported again as
+   * missing.
+   */
   refused: Set<string>;
 }
 
-/** Adds a warning about one place. Env files have only lines. */
+/** Adds a warning with a position. Positions in env files have no column. */
 export function warnAt(at: Omit<Position, 'column'> & Partial<Position>, context: ReadContext, message: string): void {
   const { file, line, column } = at;
   const warning = `${file}:${line}${column === undefined ? '' : `:${column}`}: ${message}`;
@@ -60,7 +64,9 @@ export function absolute(path: string, { origin }: StackNode, { skipInterpolatio
   return (home === undefined ? join(origin.folder, path) : join(home, path.slice(1))).replace(/(.)\/$/, '$1');
 }
 
-/** The same for a path that a node mounts. `isSent`: a deploy sends what the project has there. */
+/**
+ * Like `toAbsolutePath`, for a path that a node mounts. `isUploadedByDeploy`: a deploy uploads the files at that path.
+ */
 export function mountedPath(path: string, node: StackNode, context: ReadContext, isSent = false): string | undefined {
   const resolved = absolute(path, node, context);
   const start = /^~(\/|$)/.test(path) ? variable(node.origin.env, 'HOME') : path;
@@ -80,14 +86,14 @@ export function entry(node: StackNode | undefined, key: string): StackNode | und
   return node?.kind === 'map' ? node.entries.get(key)?.value : undefined;
 }
 
-/** Whether the key was refused or misspelled. Then the problem has been reported already. */
+/** Whether a problem has already been reported for the key, because its value is invalid or its name is misspelled. */
 export function isTried(node: StackNode, key: string, { refused }: ReadContext): boolean {
   return refused.has(entry(node, key)?.path ?? pathIn(node, key));
 }
 
 const pathIn = ({ path }: StackNode, key: string): string => (path === '' ? key : `${path}.${key}`);
 
-/** Reports that something is missing, unless one of `keys` was refused or misspelled. */
+/** Reports that something is missing, unless a problem has already been reported for one of `keys`. */
 export function missing(node: StackNode, context: ReadContext, keys: readonly string[], message: string): undefined {
   if (keys.some((key) => isTried(node, key, context))) return undefined;
   return context.problems.add('MISSING', node.at, `${node.path}: ${message}`);
@@ -108,11 +114,15 @@ export interface Reader<T> extends Read<T> {
 /** The reader of a key in a record. */
 export type Field<T> = Reader<T> & FieldForm;
 
-/** Returns a copy of the function with more properties. The original stays as it is, because keys share readers. */
+/**
+ * Returns a copy of the function with more properties. The original is not modified, because several keys share a
+ * reader.
+ */
 function marked<T, Marks extends object>(read: Read<T>, marks: Marks): Read<T> & Marks {
   return Object.assign((node: StackNode, context: ReadContext) => read(node, context), marks);
 }
 
+/** Creates a reader from the description of what it accepts, and the function that reads it. */
 export function accepting<T>(form: Form, read: Read<T>): Reader<T> {
   return marked(read, { form });
 }
@@ -121,12 +131,15 @@ function adding<T, Marks extends object>(reader: Reader<T>, marks: Marks): Reade
   return Object.assign(accepting(reader.form, reader), reader, marks);
 }
 
-/** `about`: what the key does, in Markdown, for the reference and for editors. */
+/** Defines a key of a record. `about`: what the key does, in Markdown, for the reference and for editors. */
 export function field<T>(reader: Reader<T>, about: string): Field<T> {
   return adding(reader, { about });
 }
 
-/** A key that each use of its record must have, also in an override file. The reader of the record checks that. */
+/**
+ * Documents a key as required wherever its record is written, also in an override file. The record's own reader must
+ * check that.
+ */
 export function required<T>(reader: Reader<T>, about: string): Field<T> {
   return adding(reader, { about, isRequired: true as const });
 }
@@ -146,7 +159,7 @@ export function withEmpty<T>(reader: Reader<T>): Reader<T> {
   return adding(reader, { readsEmpty: true });
 }
 
-/** Refuses a key, whatever its value is. The message is "PATH verdict: why". */
+/** Refuses a key, whatever its value is. The message is "PATH verdict: reason". */
 export function refuse(code: ProblemCode, verdict: string, why: string): Field<never> {
   const reader = accepting<never>({ kind: 'refused' }, (node, context) =>
     context.problems.add(code, node.at, `${node.path} ${verdict}${why && `: ${why}`}`),
@@ -187,13 +200,16 @@ export const text: Reader<string> = accepting(scalar('text'), (node, context) =>
   node.kind === 'scalar' && typeof node.value === 'string' && !node.refused ? node.value : wrong(node, context, 'text'),
 );
 
-/** Reads a value, but keeps it as it is written if it is a template with a variable. Its type is not known yet. */
+/**
+ * Reads a value. If interpolation is skipped, a string with a variable is kept as it is written, since its type is not
+ * known yet.
+ */
 function readValue<T>(reader: Reader<T>, node: StackNode, context: ReadContext): T | undefined {
   const isOpen = context.skipInterpolation && node.kind === 'scalar' && typeof node.value === 'string';
   return isOpen && String(node.value).includes('$') ? (node.value as T) : reader(node, context);
 }
 
-/** Returns a reader for text of a certain form. `parse` returns undefined for any other text. */
+/** Returns a reader for strings of a certain format. `parse` returns undefined for any other string. */
 export function textAs<T>(
   expected: string,
   parse: (text: string) => T | undefined,
@@ -263,7 +279,7 @@ export function distinct<T>(reader: Reader<T[]>): Reader<T[]> {
 
 export const texts: Reader<string[]> = distinct(list(text));
 
-/** Reads a list of unique names. Compose also refuses duplicates, because another name may be meant. */
+/** Reads a list of unique names. Duplicates are an error, as in Compose, because another name may be meant. */
 export const uniqueNames: Reader<string[]> = accepting(listOf(scalar('name')), (node, context) => {
   const values = list(text)(node, context);
   if (values && node.kind === 'list') refuseTwice(node.items, context);
@@ -295,7 +311,7 @@ export const textOrNumber: Reader<string> = accepting(scalar('text or number', {
 
 const anyScalar = either(scalar('value', { numbers: {}, booleans: true }), empty);
 
-/** Reads a value of a mapping of texts. An empty one becomes `whenEmpty`, and a boolean becomes "true" or "false". */
+/** Reads a scalar as a string. An empty value becomes `whenEmpty`, and a boolean becomes "true" or "false". */
 export function textOrEmpty<E extends string | null>(whenEmpty: E): Reader<string | E> {
   return accepting(anyScalar, (node, context) => {
     if (isEmptyScalar(node)) return whenEmpty;
@@ -326,7 +342,7 @@ export function mapOf<T>(value: Reader<T>): Reader<Record<string, T>> {
   });
 }
 
-/** Reads a mapping, or a list of "key=value" texts. The value of a key alone is `whenEmpty`. */
+/** Reads a mapping, or a list of "key=value" strings. A key without a value gets `whenEmpty`. */
 export function mapOrPairs<E extends string | null>(whenEmpty: E): Reader<Record<string, string | E>> {
   const mapping = mapOf(textOrEmpty(whenEmpty));
   return accepting(either(mapping.form, listOf(scalar('`NAME=VALUE`'))), (node, context) => {
@@ -353,7 +369,10 @@ type FieldsRead<F extends Fields> = { -readonly [K in keyof F]?: F[K] extends Re
 /** Keys that start with "x-", as they were written. YAML files may use them for any purpose. */
 export type Extensions = Record<`x-${string}`, unknown>;
 
-/** Reads a mapping. Refuses all keys except these and "x-…". The result lists the keys in the order of `fields`. */
+/**
+ * Reads a mapping with known keys. Refuses all keys except those of `fields` and "x-…". The result lists the keys in
+ * the order of `fields`.
+ */
 export function record<F extends Fields>(fields: F): RecordReader<FieldsRead<F>> {
   const ours = Object.keys(fields).filter((key) => key.startsWith('x-'));
   const read: Read<FieldsRead<F>> = (node, context) => {
@@ -400,7 +419,7 @@ function isZero(value: unknown): boolean {
   return typeof value === 'object' && value !== null && Object.keys(value).length === 0;
 }
 
-/** Records the position of each item, for the checks in stackfiles/check/check.ts. */
+/** Like `defineReader`, but records the position of each value, for the checks in stackfiles/check/check.ts. */
 export function placed<T extends object>(form: Form, read: Read<T>): Reader<T> {
   return accepting(form, (node, context) => {
     const item = read(node, context);

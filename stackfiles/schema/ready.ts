@@ -1,4 +1,7 @@
-/** The key `x-ready` of a service. Whether its settings fit together is checked later (stackfiles/check). */
+/**
+ * The key `x-ready` of a service: its readiness check. Whether the settings fit together is checked later
+ * (stackfiles/check).
+ */
 import { shellCommand } from './container.js';
 import { duration } from './deploy.js';
 import { either, scalar } from './form.js';

@@ -1,6 +1,6 @@
 /**
- * `include` and `extends`. They are read and removed before the rest of a file, by stackfiles/combine/tree.ts and
- * stackfiles/combine/extends.ts.
+ * The schemas of `include` and `extends`. stackfiles/combine/tree.ts and stackfiles/combine/extends.ts resolve and
+ * remove these keys before the rest of a file is read.
  */
 import { either, listOf, scalar, type FieldForm } from './form.js';
 import { field, record, required, text, textOrTexts } from './read.js';

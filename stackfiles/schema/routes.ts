@@ -1,4 +1,7 @@
-/** The key `x-route`. Whether the routes fit their service and each other is checked later (check/routes.ts). */
+/**
+ * The key `x-route`: the HTTP routes of a service. Whether the routes fit their service and each other is checked later
+ * (check/routes.ts).
+ */
 import { messageOf } from '../../lib/errors.js';
 import { PROTOCOLS, TLS_WORDS } from '../../model/route/check.js';
 import { emptyGuard, GUARD_KEYS, routeOf, splitRoute, type WrittenRoute } from '../../model/route/syntax.js';
@@ -45,7 +48,7 @@ const route = placed<WrittenRoute>(either(shortForm, keys.form), (node, context)
       return invalid(node, context, messageOf(error));
     }
   };
-  if (node.kind === 'scalar' && node.value === '') return undefined; // as from a variable for an optional host
+  if (node.kind === 'scalar' && node.value === '') return undefined; // an optional host's empty variable
   if (node.kind === 'scalar' && typeof node.value === 'string') {
     const short = node.value;
     return checked(() => splitRoute(short), short);

@@ -67,8 +67,8 @@ import { volumesFrom } from './volumes-from.js';
 
 /**
  * Keys without effect in a stack: those of docker/cli's UnsupportedProperties that have no effect here either, and
- * those of the Specification that are only for `docker compose`. Docker's list also has `restart`, but both Docker and
- * we follow it. stackfiles/load.ts warns when it is really ignored.
+ * those of the Compose Specification that are only for `docker compose`. Docker's list also has `restart`, but both
+ * Docker and swarm-ts apply that key. stackfiles/load.ts warns when it is really ignored.
  */
 export const ignoredKeys = ['attach', 'develop', 'external_links', 'mac_address'] as const;
 
@@ -97,7 +97,7 @@ const tuning = unsupported(
 );
 const hooks = (instead: string): Field<never> =>
   unsupported(`services run nothing beside the command of their tasks: ${instead}`);
-/** Compose starts a model beside the containers and tells them its address. */
+/** `models`: Compose would start an AI model beside the containers, and pass them its address. */
 export const models = unsupported(
   'a stack starts no models: run a model server as a service, and name its address and model under "environment"',
 );
@@ -113,8 +113,8 @@ const restart: Reader<string> = accepting(
 );
 
 /**
- * Except with "never", nodes ask the registry before each task. If it does not answer, they use the image that they
- * have. This satisfies all of these policies.
+ * Except with "never", nodes ask the registry before each task, and fall back to their local image if it does not
+ * answer. That behaviour satisfies all of these policies.
  */
 const pullPolicies = /^(always|never|missing|if_not_present|build|refresh|daily|weekly|every_(\d+[wdhms])+)$/;
 const usualPolicies = ['always', 'never', 'missing', 'build', 'daily', 'weekly', 'every_12h'];
@@ -125,7 +125,7 @@ const pullPolicy: Reader<string> = accepting(scalar(usualPolicies, { pattern: pu
   return context.problems.add('UNSUPPORTED', node.at, `${node.path}: "${value}" is unknown: use one of ${known}`);
 });
 
-/** Reads `host`, or one of `own`: names for a namespace of the container itself. */
+/** Reads `host`, or one of `privateModes`: the values that give the container a namespace of its own. */
 function namespace(...own: string[]): Reader<string> {
   return accepting(words('host', ...own), (node, context) => {
     const value = text(node, context);

@@ -8,7 +8,7 @@ export interface Port {
   target: number;
   published?: number;
   protocol: Protocol;
-  /** The only address where the port is published. Default: all addresses. */
+  /** The host address on which the port is published. Default: all addresses. */
   host_ip?: string;
 }
 
@@ -39,7 +39,8 @@ export function parsePort(spec: string): Port[] | { error: string } {
 }
 
 /**
- * Returns the only address where a port is published, "" for all addresses, or undefined if the text is not an address.
+ * Returns the host address on which a port is published: "" for all addresses, or undefined if the text is not an
+ * address.
  */
 export function hostAddress(text: string): string | undefined {
   if (text === '' || text === '0.0.0.0' || text === '::') return '';
@@ -87,7 +88,8 @@ export function parseVolume(spec: string): VolumeShort | { error: string } {
   const [first = '', target, options = ''] = parts;
   if (target === undefined) return { type: 'volume', target: first };
   const volume: VolumeShort = { type: /^[./~]/.test(first) ? 'bind' : 'volume', source: first, target };
-  // Some public files have "roz" instead of "ro,z". Docker ignores the word, so the container could write.
+  // Some published Compose files have "roz" instead of "ro,z". Docker ignores that option, which leaves the mount
+  // writable.
   const words = options.replace(/^(r[ow])([zZ])$/, '$1,$2');
   for (const option of words === '' ? [] : words.split(',')) {
     const propagation = propagations.find((known) => known === option);

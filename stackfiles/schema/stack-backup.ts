@@ -1,6 +1,7 @@
 /**
- * The top-level key `x-backup`. Files also use that name for a YAML template of their volumes' policies, or for purposes
- * of their own. Those stay extensions, with a warning wherever the user may expect backups from them.
+ * The top-level key `x-backup`: the backup policy of the whole stack. Files also use that name for a YAML template of
+ * their volumes' policies, or for purposes of their own. Such values stay extension fields, with a warning wherever the
+ * user may expect backups from them.
  */
 import { nearest } from '../../lib/suggestion.js';
 import type { StackNode } from '../yaml/parse.js';
@@ -39,7 +40,7 @@ export const isAnchored = (node: StackNode): boolean => node.kind === 'map' && n
 export const isStackPolicy = (node: StackNode): boolean =>
   entry(node, 'to') !== undefined && whyNoStackPolicy(node) === undefined;
 
-/** Returns what keeps a value that resembles a stack's policy from being one. */
+/** If a value resembles a stack's backup policy but is none, returns the reason. */
 export function whyNoStackPolicy(node: StackNode): string | undefined {
   const example = 'to back up the stack, write "x-backup: {to: TARGET}"';
   if (node.kind === 'scalar') return node.value === null || isYes(String(node.value)) ? example : undefined;
@@ -55,6 +56,9 @@ export function whyNoStackPolicy(node: StackNode): string | undefined {
   return isAddress ? NEEDS_TARGET : undefined;
 }
 
-/** A misspelled key is ours, and so is "target", which people write for "to". */
+/**
+ * Whether the key is unrelated to a backup policy. A misspelled key is related, and so is "target", which people write
+ * for "to".
+ */
 const isForeign = (key: string): boolean =>
   !key.startsWith('x-') && nearest(key, [...Object.keys(keys.form.fields), 'target']).length === 0;

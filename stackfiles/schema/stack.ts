@@ -101,8 +101,8 @@ const volume: Reader<VolumeConfig> = accepting(either(volumeKeys.form, empty), (
 });
 
 /**
- * A volume may be a folder of its node. Like the source of a bind mount, a relative path of it starts at the folder of
- * the stack file. The engine only accepts absolute paths.
+ * A local volume may bind a folder of its node through `driver_opts.device`. As for a bind mount, a relative path there
+ * starts at the folder of the stack file. It is made absolute, since the engine accepts only absolute paths.
  */
 function withDevice(volume: VolumeConfig, node: StackNode, context: ReadContext): VolumeConfig {
   const { driver = 'local', driver_opts = {} } = volume;
@@ -133,8 +133,8 @@ function named<T>(value: Reader<T>): Reader<Record<string, T>> {
 }
 
 /**
- * Values that a service inherits with `extends` have the path of the extended service. So a refused `image` or `build`
- * is also recorded under the service's own path.
+ * Values that a service inherits with `extends` have the YAML path of the extended service. So an invalid `image` or
+ * `build` is also recorded under the service's own path.
  */
 const services: Reader<Record<string, ServiceConfig>> = accepting(namedForm(service.form), (node, context) => {
   const read = named(service)(node, context);
@@ -184,7 +184,7 @@ export const stackFile: Read<NonNullable<ReturnType<typeof topKeys>> & { backup?
 ) => {
   if (node.kind !== 'map') return topKeys(node, context);
   checkStrayPolicies(node, context);
-  // The first Compose files had their services at the top level. In newer files, the services are there if their
+  // The first Compose files had their services at the top level. In newer files, services end up there if their
   // indentation is missing.
   const isStray = ({ key, value }: MapEntry): boolean =>
     !Object.hasOwn(fields, key) &&

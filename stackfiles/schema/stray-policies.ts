@@ -1,7 +1,7 @@
 /**
- * Finds `x-on-loss`, `x-backup`, `x-shared` and `x-standby` where they are misplaced or misspelled. Any other key that
- * starts with "x-" is ignored, but here the user would rely on protection that does not exist. Files may use these
- * names for their own purposes too, so only values that look like ours count.
+ * Finds the volume policy keys `x-on-loss`, `x-backup`, `x-shared` and `x-standby` where they are misplaced or
+ * misspelled. Other unknown "x-" keys are ignored, but here the user would rely on protection that does not exist.
+ * Files may use these names for their own purposes too, so only values that look like a policy count.
  */
 import { nearest } from '../../lib/suggestion.js';
 import type { MapEntry, StackNode } from '../yaml/parse.js';
@@ -23,7 +23,7 @@ export function checkStrayPolicies(root: StackNode, context: ReadContext): void 
     ...mounts.flatMap((mount) => [mount, entry(mount, 'volume')]),
     ...volumes.flatMap((volume) => [entry(volume, 'x-backup'), entry(volume, 'driver_opts')]),
   ];
-  // A service may have its own flag of such a name, so that is no error.
+  // A service may have a boolean extension field of the same name for its own purposes, so that is not an error.
   const strays = inServices.flatMap(policiesIn);
   const ofServices = strays.filter(({ meant }) => !FLAGS.includes(meant));
   for (const { keyAt, value } of strays.filter(({ meant }) => meant === 'x-standby'))
@@ -40,7 +40,10 @@ export function checkStrayPolicies(root: StackNode, context: ReadContext): void 
   }
 }
 
-/** `used`: the keys that volumes have, for which the top level may hold an anchor. */
+/**
+ * Returns why a top-level key has no effect. `used`: the policy keys that volumes have, for which the top level may
+ * hold a YAML template.
+ */
 function whyIdleAtTop({ key, value }: MapEntry, used: ReadonlySet<string>): string | undefined {
   if (key === 'x-backup') return isAnchored(value) && used.has(key) ? undefined : whyNoStackPolicy(value);
   const meant = meantKey(key, value);
@@ -64,7 +67,7 @@ function meantKey(key: string, value: StackNode): string | undefined {
   return /^x-/i.test(key) ? nearest(key, keysFor(value))[0] : undefined;
 }
 
-/** Returns the keys that take such a value. */
+/** Returns the policy keys that accept a value of this shape. */
 function keysFor(value: StackNode): string[] {
   if (entry(value, 'to') ?? entry(value, 'method')) return ['x-backup'];
   if (value.kind !== 'scalar') return [];

@@ -1,4 +1,4 @@
-/** `volumes_from`: the services whose mounts a service gets too. */
+/** `volumes_from`: the services whose mounts a service inherits. */
 import { scalar } from './form.js';
 import { accepting, distinct, invalid, list, text, type Reader } from './read.js';
 
@@ -7,7 +7,7 @@ export interface VolumeSource {
   isReadOnly: boolean;
 }
 
-/** Undefined: the text names no service. */
+/** Parses "[service:]NAME[:ro|rw]". Returns undefined for any other text. */
 export function parseVolumeSource(written: string): VolumeSource | undefined {
   const [, service, mode] = /^(?:service:(?!r[ow]$))?([^:]+)(?::(ro|rw))?$/.exec(written) ?? [];
   return service === undefined ? undefined : { service, isReadOnly: mode === 'ro' };

@@ -16,13 +16,13 @@ const blank = /(?:[ \t\r\n]+|#[^\n]*)*/y;
 interface ReadLine {
   line: number;
   name: string;
-  /** The variables that its value has looked up. */
+  /** The names of the variables that the line's value refers to. */
   expanded: string[];
 }
 
 /**
  * Variables in values are looked up in `env` first, then in this file, then in `earlier` files. A NAME alone takes its
- * value from `env`. The other lines are read even if one line cannot be, unless it exceeds the limit.
+ * value from `env`. An invalid line is skipped, but parsing stops at a line that exceeds the expansion limit.
  */
 export function parseDotenv(
   text: string,
@@ -83,7 +83,7 @@ export function parseDotenv(
   return file;
 }
 
-/** Returns the lines whose values depend on other variables, directly or through earlier lines. */
+/** Returns, by name, the variables whose values depend on other variables, directly or through earlier lines. */
 export function findDerivations(
   text: string,
   earlier: ReadonlyMap<string, string>,
@@ -104,7 +104,7 @@ function readValue(source: Source): Value {
   const gap = source.take(spaces)?.[0] ?? '';
   const quote = source.next;
   if (quote !== "'" && quote !== '"') {
-    // A comment must follow a space: "#alerts" directly after the sign is a value.
+    // A comment must follow a space: "#alerts" directly after the "=" is a value.
     return { template: `${gap}${source.takeLine()}`.replace(/[ \t]#.*$/, '').trim() };
   }
   const inside = source.takeQuoted(quote);
@@ -114,7 +114,7 @@ function readValue(source: Source): Value {
   return quote === "'" ? { literal: inside.replaceAll("\\'", "'") } : { template: unescape(inside) };
 }
 
-/** The text of a file, and how far it has been read. Each character is examined a few times at most. */
+/** A cursor over the text of a file. Each character is examined a few times at most. */
 class Source {
   readonly #text: string;
   #at = 0;

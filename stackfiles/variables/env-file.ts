@@ -7,28 +7,34 @@ export interface EnvFileError {
   message: string;
   /** The variable whose value cannot be read. */
   name?: string;
-  /** `limit`: the rest of the file is not read. With either cause, the message quotes nothing of the file. */
+  /**
+   * `limit`: the expansion limit was exceeded, and the rest of the file is not read. With either cause, the message
+   * quotes nothing from the file.
+   */
   cause?: 'limit' | 'encoding';
 }
 
-/** One item of a service's `env_file`. */
+/** How one item of a service's `env_file` was resolved. */
 export interface EnvFileUse {
-  /** Its path in the project. */
+  /** The file's path in the project. */
   file: string;
   /** The keys whose values were read from this machine. */
   localKeys: string[];
-  /** By the keys whose values name a variable that is not set. */
+  /** For each key whose value refers to unset variables: their names. */
   unset: Map<string, string>;
-  /** Set if this machine's file was not read. */
+  /**
+   * Set if the local file was not read. `file`: the cluster's stored variables replace it. `optional file`: it is
+   * optional and missing.
+   */
   gap: 'file' | 'optional file' | undefined;
 }
 
 /** The content of an env file. */
 export interface EnvFile {
   variables: Map<string, string>;
-  /** Problems of lines that are left out. */
+  /** Problems of the lines that were skipped. */
   errors: EnvFileError[];
-  /** Problems of lines whose values contain variables without a value. */
+  /** Problems of the lines whose values refer to unset variables. */
   warnings: (EnvFileError & { name: string; unset: string[] })[];
 }
 

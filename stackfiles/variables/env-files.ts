@@ -1,4 +1,4 @@
-/** Env files whose variables stack files may refer to. */
+/** Loads the env files, such as `.env`, whose variables stack files may refer to. */
 import { join, relative } from 'node:path';
 import { swarmError } from '../../lib/errors.js';
 import { plural } from '../../lib/format.js';
@@ -6,7 +6,7 @@ import { parseDotenv } from './dotenv.js';
 import type { Remark, Variables } from '../origin.js';
 import type { StackFile } from '../problems.js';
 
-/** Lines of one file that a warning lists. Further ones are only counted. */
+/** How many line numbers a warning lists. Further lines are only counted. */
 const LINES_NAMED = 5;
 
 /**
@@ -53,15 +53,15 @@ function linesText(lines: readonly number[]): string {
   return `${plural(lines.length, 'line')} ${named}${more > 0 ? ` and ${more} more` : ''}`;
 }
 
-/** Returns a file's name for messages: a relative path if the file is in the current folder. */
+/** Returns a file's path for messages: a relative path if the file is in the current folder. */
 export function shownPath(path: string): string {
   const shown = relative('', path);
   return shown.startsWith('..') ? path : shown;
 }
 
 /**
- * Returns why a file cannot be read if only `docker compose` could fetch it from the network. Returns undefined for
- * other files, and for one that exists in `folder`.
+ * Returns an error message if the path is a URL, which only `docker compose` could fetch. Returns undefined for other
+ * paths, and if such a file exists in `folder`.
  */
 export function remoteFile(
   path: string,

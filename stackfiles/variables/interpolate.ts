@@ -1,8 +1,8 @@
 /**
- * Variables in stack files: $NAME, ${NAME} and, in braces, a default (- :-), a required value (? :?) and a replacement
- * (+ :+). The forms with a colon treat an empty value like an unset one. The word after the operator may contain
- * variables too. `$$` is a dollar sign. So is a `$` without a name or brace after it, and one in a password's hash.
- * Docker reference: Compose file, "Interpolation".
+ * Interpolates variables in stack files: $NAME, ${NAME} and, in braces, a default (- :-), a required value (? :?) and a
+ * replacement (+ :+). The operators with a colon treat an empty value as unset. The word after the operator may contain
+ * variables too. `$$` is a literal dollar sign. So is a `$` without a name or brace after it, and a `$` in a password
+ * hash. Docker reference: Compose file, "Interpolation".
  */
 import { limits } from '../../lib/limits.js';
 import { EXPANSION_EXCEEDED, ExpansionBudget } from '../../model/variables/values.js';
@@ -14,7 +14,7 @@ import { type Keys } from './stored.js';
 
 export type Interpolation =
   | { text: string; unset: string[] }
-  /** `at`: the index of the `$` that caused the error, counted from 0. */
+  /** `at`: which of the text's `$` signs caused the error, counted from 0. */
   | { error: string; at: number };
 
 class Refusal extends Error {
@@ -27,7 +27,7 @@ class Refusal extends Error {
 
 const nameAt = /[_a-zA-Z][_a-zA-Z0-9]*/y;
 const operatorAt = /:?[-?+]/y;
-/** A password's hash, such as "$2y$05$abc" or "$apr1$x$abc". Its parts are not meant as variables. */
+/** Matches a password hash, such as "$2y$05$abc" or "$apr1$x$abc". Its parts are not meant as variables. */
 const hashAt = /\$(?:\d[a-z]?|apr1|argon2(?:id|i|d))\$(?:[./\w=,+-]|\$(?![{$]))*/y;
 
 /**
@@ -79,8 +79,8 @@ class Template {
   }
 
   /**
-   * Reads from `from` to the first `stop` outside of variables. An empty `stop` means the end of the text. With
-   * `hasBraces`, a `stop` inside inner braces does not count, because a default may be JSON.
+   * Expands the text from `from` to the first `stop` outside of variables. An empty `stop` means the end of the text.
+   * With `hasBraces`, a `stop` inside inner braces does not count, because a default may be JSON.
    */
   words(from: number, stop: string, hasBraces = false): { value: string; end: number } {
     let open = 0;
@@ -168,13 +168,16 @@ class Template {
 export interface InterpolationContext {
   problems: Problems;
   warnings: Set<string>;
-  /** Names without a value or a default, each with its first use. */
+  /** Names without a value or a default, each with the position of its first use. */
   unset: Map<string, Position>;
   stored: StoredVariables;
   budget: ExpansionBudget;
 }
 
-/** Replaces the variables in all texts of the tree with those of their origin. Like Docker, leaves keys unchanged. */
+/**
+ * Interpolates all strings of the tree, each with the variables of the file that it came from. Like Docker, leaves keys
+ * unchanged.
+ */
 export function interpolateTree<N extends StackNode>(node: N, context: InterpolationContext, keys?: Keys): N;
 export function interpolateTree(node: StackNode, context: InterpolationContext, keys: Keys = []): StackNode {
   if (node.kind !== 'scalar') return withValues(node, (child, key) => interpolateTree(child, context, [...keys, key]));
@@ -184,7 +187,7 @@ export function interpolateTree(node: StackNode, context: InterpolationContext, 
 
 function interpolateScalar(node: ScalarNode, text: string, context: InterpolationContext, keys: Keys): ScalarNode {
   const { budget } = context;
-  // One problem names the limit.
+  // The exceeded limit has been reported already, and is reported only once.
   if (budget.isExceeded) return { ...node, refused: true };
   const result = interpolate(text, lookupIn(node.origin, context.warnings), budget);
   if ('error' in result) {
@@ -198,6 +201,6 @@ function interpolateScalar(node: ScalarNode, text: string, context: Interpolatio
   return { ...node, value, interpolated: true, template: text };
 }
 
-/** Returns all variables that a text names, also in words that are not used. */
+/** Returns the names of all variables in a template, including those in defaults that are not used. */
 export const variablesIn = (template: string): string[] =>
   Array.from(template.matchAll(/\$(?:\$|\{?([_a-zA-Z]\w*))/g)).flatMap(([, name]) => name ?? []);

@@ -1,4 +1,7 @@
-/** Finds the values that this machine has for a stack, and that a deploy ignores in favour of the stored ones. */
+/**
+ * Finds the values in this machine's shell and env files that a deploy ignores, because the variables that the cluster
+ * stores for the stack take precedence. An imported env file is one whose variables were copied into the cluster.
+ */
 import { join, resolve } from 'node:path';
 import { DEFAULT_ENV_FILE, variableName } from '../../model/variables/names.js';
 import { variable, type Environment } from '../origin.js';
@@ -7,8 +10,13 @@ import { findDerivations, parseDotenv } from './dotenv.js';
 import { parseEnvFile } from './env-file.js';
 
 /**
- * `login`: the shell has it whether or not its user means it for the stack. `derived`: a line of an imported file builds
- * it from `sources` of the shell. `dependents`: the stored variables in use that an import has built from it.
+ * A local value of a stored variable. `readings` has up to two values, since an env file may have been imported with or
+ * without --raw. `origin` is one of:
+ * - `login`: a standard variable of the shell, which the user may not mean for the stack.
+ * - `shell`: any other variable of the shell. `dependents` are the stored variables in use that an import has computed
+ *   from it.
+ * - `derived`: a line of an imported file computes the value from the shell variables `sources`.
+ * - `file`: a line of an env file.
  */
 export type LocalValue = { name: string; readings: string[] } & (
   | { origin: 'login' }
@@ -21,7 +29,7 @@ export type LocalValue = { name: string; readings: string[] } & (
 const LOGIN_VARIABLE =
   /^(USER|USERNAME|LOGNAME|NAME|HOST|HOSTNAME|HOME|PWD|OLDPWD|PATH|SHELL|SHLVL|TERM|LANG|LANGUAGE|LC_\w+|TMPDIR|MAIL|EDITOR|PAGER|DISPLAY|CI)$/;
 
-/** As in `LoadInput`. */
+/** The fields of `LoadInput` that this file needs. */
 interface Input {
   env: Environment;
   settings?: Environment;
@@ -34,7 +42,7 @@ const listServiceEnvFiles = ({ source }: Project): string[] => [
   ...new Set([...source.uses.recipes.values()].flatMap(({ env_files }) => env_files)),
 ];
 
-/** Returns the stored variables that the files use, and that an import has built from others. */
+/** Returns the stored variables that the files use, and that an import has computed from other variables. */
 export function listDerivedVariables(project: Project): { name: string; sources: string[] }[] {
   const { stored, usedVariables } = project.source;
   const names = listServiceEnvFiles(project).flatMap((file) =>
@@ -45,7 +53,6 @@ export function listDerivedVariables(project: Project): { name: string; sources:
     .filter(({ sources }) => sources.length > 0);
 }
 
-/** `readings`: an env file may have been imported with or without --raw, so a line can stand for two values. */
 export function findLocalValues(input: Input, project: Project): LocalValue[] {
   const { stored, folder, usedVariables } = project.source;
   if (stored.isEmpty) return [];
@@ -86,7 +93,7 @@ export function findLocalValues(input: Input, project: Project): LocalValue[] {
     read(resolve(folder, path), DEFAULT_ENV_FILE, (key) => isUsed(key) && variable(env, key) === undefined),
   );
   const ofServices = listServiceEnvFiles(project).flatMap((file) => read(resolve(folder, file), file, () => true));
-  // The later one wins, as in Compose.
+  // For each name the last value wins, which gives the precedence of Compose.
   return [...new Map([...ofServices, ...ofInterpolation, ...ofShell].map((one) => [one.name, one])).values()];
 }
 
@@ -99,7 +106,9 @@ function readIfPresent({ readFile, fileExists }: Input, path: string): string {
   }
 }
 
-/** `ofShell`: the shell changes the line's value. `ofFile`: the line has a value without the shell. */
+/**
+ * `ofShell`: the line's possible values, if the shell changes them. `ofFile`: its possible values without the shell.
+ */
 function readEnvFileValues(text: string, env: Environment): { key: string; ofShell?: string[]; ofFile?: string[] }[] {
   const entries = Object.entries(env).map(([name, value = '']) => [name, value] as const);
   const login = new Map(entries.filter(([name]) => LOGIN_VARIABLE.test(name)));

@@ -1,4 +1,8 @@
-/** The variables that the cluster has for a stack, as its files see them: each value is a placeholder. */
+/**
+ * The variables that the cluster stores for a stack, as its files see them. Each value is a placeholder, which nodes
+ * fill in when they start a task. A plain variable can also be read here, and is inlined where nodes fill in nothing. A
+ * sealed variable is secret, so it is an error in such places.
+ */
 import { relative, resolve } from 'node:path';
 import { splitVariableName } from '../../model/variables/names.js';
 import { fillPlaceholders, placeholderOf, placeholdersIn } from '../../model/variables/placeholders.js';
@@ -7,7 +11,7 @@ import type { VariableList } from '../../proto/gen/swarm/v1/VariableList.js';
 import type { Problems } from '../problems.js';
 import { withValues, type StackNode } from '../yaml/parse.js';
 
-/** The way to a value in a stack file. Numbers are places in lists. */
+/** The path to a value in a stack file. Numbers are list indexes. */
 export type Keys = readonly (string | number)[];
 
 export const NO_VARIABLES: VariableList = { variables: [], imported_files: [], removed_names: [] };
@@ -18,16 +22,16 @@ const COMMANDS: readonly unknown[] = ['command', 'entrypoint', 'x-pre-deploy'];
 export const textOfVariable = ({ name, shape }: StoredVariable): string =>
   shape === 'empty' ? '' : placeholderOf(name);
 
-/** Whether nodes fill in the placeholders of this value of a service. */
+/** Whether nodes fill in the placeholders in the value at this path. */
 function isFilledByNodes([section, , key, inner, place]: Keys, text: string): boolean {
   if (section !== 'services') return false;
   if (key === 'environment') return typeof inner === 'string' || /^[^$=]+=/.test(text);
-  // The first word of a test says how it runs.
+  // The first item of a health check's `test` (CMD, CMD-SHELL) says how the test runs.
   return COMMANDS.includes(key) || (key === 'healthcheck' && inner === 'test' && place !== 0);
 }
 
 export class StoredVariables {
-  /** The sealed variables that the files use where only a plain one can be. */
+  /** The names of the sealed variables that the files use where only a plain variable is allowed. */
   readonly misplaced = new Set<string>();
   readonly #byName: ReadonlyMap<string, StoredVariable>;
   readonly #imported: readonly string[];
@@ -54,15 +58,18 @@ export class StoredVariables {
     return placeholdersIn(text).flatMap((name) => this.get(name) ?? []);
   }
 
-  /** Returns the name that an env file has in all checkouts. */
+  /** Returns an env file's path relative to the project, which is the same in all checkouts. */
   fileAt(path: string): string {
     return relative(this.#folder, resolve(this.#folder, path));
   }
-  /** An imported file is not read, since a developer's own has settings that must not reach the cluster. */
+  /**
+   * Whether the env file has been imported. Such a file is not read, since a developer's own copy has settings that
+   * must not reach the cluster.
+   */
   replaces(path: string): boolean {
     return this.#imported.includes(this.fileAt(path));
   }
-  /** Returns the stored variables of an env file, by their keys. */
+  /** Returns the placeholders of an env file's stored variables, by their keys. */
   of(file: string): Map<string, string> {
     return new Map(
       [...this.#byName.values()].flatMap((variable) => {
@@ -79,14 +86,20 @@ export class StoredVariables {
     });
   }
 
-  /** Where nodes fill in values, plain variables stay placeholders too, so that they can change without the files. */
+  /**
+   * Inlines the plain values that the value at this path needs now. Where nodes fill in values, plain variables stay
+   * placeholders too, so that they can change without the files.
+   */
   textAt(keys: Keys, text: string): string {
     if (!isFilledByNodes(keys, text)) return this.withPlainValues(text);
     const isSplitIntoWords = keys.length === 3;
     return this.withPlainValues(text, ({ shape }) => isSplitIntoWords && shape === 'words');
   }
 
-  /** Returns a text that must have its values now. Reports a problem if it has a sealed one. */
+  /**
+   * Inlines all plain values, for a setting that nodes do not fill in. Reports a problem if the text has a sealed
+   * variable.
+   */
   literal(text: string, { at, path }: Pick<StackNode, 'at' | 'path'>, problems: Problems): string {
     const filled = this.withPlainValues(text);
     for (const { name } of this.namedBy(filled)) {
@@ -100,7 +113,9 @@ export class StoredVariables {
     return filled;
   }
 
-  /** Refuses each value of the tree that has a sealed variable in the wrong place. */
+  /**
+   * Reports each value of the tree that has a sealed variable where nodes do not fill it in, and marks it as refused.
+   */
   checked<Node extends StackNode>(node: Node, options: { problems: Problems; toBuild: boolean }, keys?: Keys): Node;
   checked(node: StackNode, options: { problems: Problems; toBuild: boolean }, keys: Keys = []): StackNode {
     const [section = '', , key] = keys;

@@ -1,4 +1,8 @@
-/** Finds where the merged files of a stack use variables. Plans need that, and the values no longer show it. */
+/**
+ * Records where the merged files of a stack use variables, since the interpolated values no longer show it. Plans need
+ * the gaps to detect lost values. Each service's recipe has the templates of its environment, so that a stored variable
+ * can change without the files.
+ */
 import type { EnvironmentRecipe } from '../../proto/gen/swarm/v1/EnvironmentRecipe.js';
 import { variable } from '../origin.js';
 import { entry, type ReadContext } from '../schema/read.js';
@@ -6,25 +10,28 @@ import type { ScalarNode, StackNode } from '../yaml/parse.js';
 import type { EnvFileUse } from './env-file.js';
 import { interpolate, variablesIn } from './interpolate.js';
 
-/** A setting that would have had another value, if its source had been there. */
+/** A setting that would have had another value if a missing variable or env file had been there. */
 export interface VariableGap {
-  /** `unset`: the variable became empty. `default`: the file has a text for its place. `file`: stored variables stand in for an env file. */
+  /**
+   * `unset`: the variable became empty. `default`: the file has a default for it. `file`: stored variables replace an
+   * env file. `optional file`: an optional env file is missing.
+   */
   kind: 'unset' | 'default' | 'file' | 'optional file';
-  /** The name of the variable or of the env file. */
+  /** The name of the missing variable or env file. */
   source: string;
-  /** Such as `['services', 'web', 'environment', 'URL']`. */
+  /** The path of the setting, such as `['services', 'web', 'environment', 'URL']`. */
   keys: string[];
 }
 
 export interface VariableUses {
   gaps: VariableGap[];
-  /** By the keys of the services that have one. */
+  /** The environment recipes, by service key. Not every service has one. */
   recipes: Map<string, EnvironmentRecipe>;
 }
 
 type Context = Pick<ReadContext, 'stored' | 'envFiles'>;
 
-/** These may be lists of NAME=value. */
+/** These keys may be written as lists of NAME=value. */
 const PAIRS: readonly unknown[] = ['environment', 'labels', 'annotations', 'sysctls'];
 
 function* scalarsOf(node: StackNode, keys: string[]): Generator<[keys: string[], node: ScalarNode]> {
@@ -64,7 +71,7 @@ export function variableUsesOf(tree: StackNode | undefined, context: Context): V
   return uses;
 }
 
-/** Undefined: no stored variable could change the environment. */
+/** Returns undefined if no stored variable could change the environment. */
 function recipeOf(
   environment: StackNode | undefined,
   files: readonly EnvFileUse[],
@@ -96,7 +103,10 @@ function recipeOf(
 const settableIn = (template: string): string[] =>
   variablesIn(template).filter((name) => name !== 'COMPOSE_PROJECT_NAME');
 
-/** "": no variable changes the value alone. */
+/**
+ * Returns the template of an environment variable's value. Returns "" if the value has no variable, or if its name has
+ * one.
+ */
 function templateOf(key: string, { template = '', path }: ScalarNode): string {
   const prefix = /\[\d+\]$/.test(path) ? `${key}=` : '';
   return template.startsWith(prefix) && settableIn(template).length > 0 ? template.slice(prefix.length) : '';

@@ -43,12 +43,12 @@ export function readYaml({ name, text }: StackFile, problems: Problems): YamlFil
   // The next steps are recursive, so a deeply nested file would exhaust the call stack.
   if (deep) return problems.add('LIMIT', at(deep.offset), `nested deeper than ${limits.stack_file_depth_max}`);
 
-  // Duplicate keys are found later by the tree's builder. The library compares each key with all others, which is
+  // Duplicate keys are detected later, in parse.ts. The library would compare each key with all others, which is
   // slower.
   const composer = new Composer({ customTags, prettyErrors: false, uniqueKeys: false });
   const documents = [...composer.compose(tokens, true, text.length)] as Document.Parsed[];
   const found = documents.flatMap(({ errors, warnings }) => [...errors, ...warnings]);
-  // Tabs as indentation, or a copied Markdown fence, cause all other errors. So only this one is reported.
+  // Tabs as indentation, or a copied Markdown fence, cause all the other errors. So only that cause is reported.
   const cause = found.find(({ code, pos }) => code === 'TAB_AS_INDENT' || isFence(lineAt(text, pos[0]).line));
   for (const error of cause ? [cause] : found) {
     const { offset, message } = explain(error, text);

@@ -22,13 +22,16 @@ interface Place {
 export interface ScalarNode extends Place {
   kind: 'scalar';
   value: ScalarValue;
-  /** The value comes from a variable, so a number or a boolean is text. */
+  /** The value was interpolated, so it is a string even if it looks like a number or a boolean. */
   interpolated?: true;
   /** The text before its variables were replaced. */
   template?: string;
-  /** Its variables could not be replaced. This has been reported, so no further problem with it is. */
+  /**
+   * The value's variables could not be replaced. That has been reported, so no further problems are reported for the
+   * value.
+   */
   refused?: true;
-  /** Positions of the `$` signs in a text, in order. */
+  /** The positions of the `$` signs in a string, in order. */
   dollars: Position[];
 }
 export interface ListNode extends Place {
@@ -43,14 +46,14 @@ export interface MapEntry {
 export interface MapNode extends Place {
   kind: 'map';
   entries: Map<string, MapEntry>;
-  /** It defines a YAML anchor. An alias of it does not. */
+  /** The mapping defines a YAML anchor. This is not set on an alias of it. */
   isAnchored?: true;
 }
 export type StackNode = ScalarNode | ListNode | MapNode;
 
 /**
- * Returns the top-level mapping of each document, without empty ones. If the file cannot be read, adds the reasons to
- * `problems` and returns none.
+ * Returns the top-level mapping of each non-empty document. If the file cannot be read, adds the reasons to `problems`
+ * and returns an empty list.
  */
 export function parseStackFile(file: StackFile, origin: Origin, problems: Problems): MapNode[] {
   const yaml = readYaml(file, problems);
@@ -190,7 +193,10 @@ class TreeBuilder {
     });
   }
 
-  /** Corrects the paths of merged entries. Those of a merged list were built under "path[0]", but belong to `path`. */
+  /**
+   * Corrects the paths of merged entries. The entries from a list of mappings were built under "path[0]", but belong to
+   * `path`.
+   */
   #rebase(source: MapNode, path: string): Iterable<MapEntry> {
     if (source.path === path) return source.entries.values();
     const move = (node: StackNode): StackNode => {
@@ -222,7 +228,7 @@ function mergeTagOf(node: unknown): { tag?: MergeTag } {
 
 /**
  * Replaces each value in the node by the result of `change`, or removes it if that is undefined. Returns the node
- * itself if nothing changes, as in most trees: copying them all would double the time for thousands of keys.
+ * itself if nothing changes, as in most trees: copying every node would double the time for thousands of keys.
  */
 export function withValues(
   node: MapNode | ListNode,

@@ -1,6 +1,6 @@
 /**
- * The value of an unquoted YAML scalar. Docker reads stack files with go-yaml, whose rules are between YAML 1.1 and
- * 1.2: `yes` is text, `017` is octal, `1_000` is a number. Here, dates stay text as their author wrote them.
+ * Parses unquoted YAML scalars. Docker reads stack files with go-yaml, whose rules are between YAML 1.1 and 1.2: `yes`
+ * is text, `017` is octal, `1_000` is a number. Here, dates stay text as their author wrote them.
  */
 const nulls = new Set(['', '~', 'null', 'Null', 'NULL']);
 const booleans = new Map([

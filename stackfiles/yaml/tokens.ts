@@ -1,6 +1,6 @@
 /**
- * Splits a YAML file into tokens. Stops where the file exceeds a limit, since what follows costs far more time than
- * this.
+ * Splits a YAML file into tokens. Stops as soon as the file exceeds a limit, since the later stages cost far more time
+ * than tokenizing.
  */
 import { CST, Lexer, Parser, type LineCounter } from 'yaml';
 import { limits } from '../../lib/limits.js';
@@ -17,15 +17,15 @@ export class Excess extends Error {
 export const TOO_MANY_VALUES = `the file has more than ${limits.stack_file_nodes_max} values: each text, number, list and mapping counts, and what an alias stands for counts at each alias`;
 const TOO_MANY_DOCUMENTS = `the file has more than ${limits.stack_file_documents_max} documents: each "---" begins one. Write their services into fewer`;
 
-/** What begins a key, a value or an item of a list. */
+/** The token types that begin a key, a value or a list item. */
 const BEGINNINGS: ReadonlySet<CST.TokenType | null> = new Set<CST.TokenType>([
   ...(['scalar', 'single-quoted-scalar', 'double-quoted-scalar', 'alias'] as const),
   ...(['seq-item-ind', 'flow-seq-start', 'flow-map-start'] as const),
 ]);
-/** A value has one of its own, and its key or the "-" before it may be another. */
+/** A value has one start token of its own, and may have a second: its key, or the "-" before it. */
 const BEGINNINGS_EACH = 2;
 
-/** Throws Excess. */
+/** Throws YamlLimitError. */
 export function tokensOf(text: string, lines: LineCounter): CST.Token[] {
   const tokens: CST.Token[] = [];
   let documents = 0;
@@ -37,7 +37,10 @@ export function tokensOf(text: string, lines: LineCounter): CST.Token[] {
   return tokens;
 }
 
-/** Does the same as the parser's own `parse`, but throws Excess in the middle of a document with too many values. */
+/**
+ * Does the same as the parser's own `parse`, but throws YamlLimitError in the middle of a document with too many
+ * values.
+ */
 function* parsed(text: string, lines: LineCounter): Generator<CST.Token> {
   const parser = new Parser(lines.addNewLine);
   lines.addNewLine(0);

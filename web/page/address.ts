@@ -1,11 +1,14 @@
-/** The address of the view. It holds the object, the filters and the range of time, so that a link shows the same. */
+/**
+ * The client-side router. The URL holds the selected object, the filters and the time range, so that a shared link
+ * shows the same view.
+ */
 import { computed, signal } from '@preact/signals';
 
 const current = signal(new URL(location.href));
 
 export const path = computed(() => current.value.pathname);
 
-/** Returns "" if the address has no such parameter. */
+/** Returns "" if the URL has no such parameter. */
 export const param = (name: string): string => current.value.searchParams.get(name) ?? '';
 
 type Params = Record<string, string | number | undefined>;
@@ -21,9 +24,10 @@ function withParams(url: URL, params: Params): string {
 const at = (place: string, params: Params = {}): string => withParams(new URL(place, location.origin), params);
 const named = (place: string) => (name: string, params?: Params) => at(`${place}/${encodeURIComponent(name)}`, params);
 
-/** `since` and `until` are times in RFC 3339, or `since` is a span such as "6h". */
+/** `since` and `until` are RFC 3339 times. `since` may also be a duration such as "6h". */
 type Range = { since?: string | undefined; until?: string | undefined };
 
+/** Builds the URL of each view. */
 export const to = {
   service: named('/services'),
   stack: named('/stacks'),
@@ -32,13 +36,13 @@ export const to = {
   volume: named('/volumes'),
   /** `task`: the id of a task whose details are open. */
   map: (params: { service?: string; stack?: string; task?: string } = {}) => at('/map', params),
-  /** `q`: the words of the filter. */
+  /** `q`: the filter text. */
   routes: (params: { q?: string } = {}) => at('/routes', params),
   backupSets: (params: { q?: string } = {}) => at('/backup-sets', params),
   deploy: (params: { stack?: string } = {}) => at('/deploy', params),
   /** `subject`: the name of a service, stack or node. */
   timeline: (params: { subject?: string | undefined } & Range = {}) => at('/timeline', params),
-  /** `task`: an id. `at`: the time that the view opens at. */
+  /** `task`: a task id. `at`: the time to scroll to. */
   logs: (params: { service?: string; stack?: string; task?: string; at?: string }) => at('/logs', params),
 };
 
@@ -49,16 +53,16 @@ export function go(address: string): void {
   if (isOtherView) scrollTo(0, 0);
 }
 
-/** Returns the present address with other parameters. An empty value removes one. */
+/** Returns the current URL with these query parameters changed. An empty value removes a parameter. */
 export const addressWith = (params: Params): string => withParams(new URL(current.value), params);
 
-/** Changes parameters without an entry in the browser's history, as while the user types. */
+/** Changes query parameters without adding an entry to the browser's history, for example while the user types. */
 export function setParams(params: Params): void {
   history.replaceState(null, '', addressWith(params));
   current.value = new URL(location.href);
 }
 
-/** Makes plain links within the page work without a new load. */
+/** Handles clicks on internal links, and the browser's Back button, without reloading the page. */
 export function followLinks(): void {
   addEventListener('popstate', () => (current.value = new URL(location.href)));
   addEventListener('click', (event) => {

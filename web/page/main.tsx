@@ -1,3 +1,4 @@
+/** The entry point of the web UI in the browser. The call `picture` streams the cluster summary that all views read. */
 import './style/tokens.css';
 import './style/base.css';
 import { render } from 'preact';

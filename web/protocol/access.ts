@@ -1,29 +1,33 @@
-/** The view Access. */
+/** The data of the Access view, which lists who may use the web UI. */
 import type { Call, Nothing, Role } from './messages.js';
 
+/** A user who is signed in, or who has an unused sign-in link or a client certificate. */
 export interface Holder {
   id: string;
   name: string;
   role: Role;
   stacks: readonly string[];
-  /** `local`: signed in at this `swarm ui`. `team`: signed in at the managers. `invited`: the link is not used yet. */
+  /**
+   * `local`: signed in to this `swarm ui` process. `team`: signed in to the web UI that the managers serve. `invited`:
+   * has a link that is not used yet.
+   */
   state: 'local' | 'team' | 'invited' | 'certificate';
   since: number;
-  /** Null: until `swarm ui` ends. */
+  /** When the access expires. Null: when `swarm ui` exits. */
   until: number | null;
-  /** Who has made the link. "": not known. */
+  /** The user who created the link. "" if unknown. */
   invitedBy: string;
-  /** Whether this is the sign-in of the browser that asks. */
+  /** Whether this is the sign-in of the requesting browser. */
   isOwn: boolean;
 }
 
 export interface Access {
   holders: Holder[];
-  /** Why the team's sign-ins are missing. Null: they are not. */
+  /** Why the sign-ins that the managers store could not be listed. Null if they are included. */
   teamFailure: string | null;
-  /** Where the managers serve the page, such as "https://10.0.0.1:2443". */
+  /** The URLs at which the managers serve the web UI, such as "https://10.0.0.1:2443". */
   origins: string[];
-  /** Whether `swarm ui` serves this page. */
+  /** Whether this web UI is served by `swarm ui`, and not by a manager. */
   isLocal: boolean;
 }
 

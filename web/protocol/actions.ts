@@ -1,4 +1,7 @@
-/** All that the page can change. An action is data: the server first makes its plan, and runs it only on a second call. */
+/**
+ * The changes that the web UI can make to the cluster. An action takes two calls: the server first returns a plan for
+ * the user to review, and runs the action only on the second call.
+ */
 import type { Difference } from '../../model/words/differences.js';
 import type { Effect } from '../../stackfiles/plan/effects.js';
 import type { ChannelKind } from './alerts.js';
@@ -9,38 +12,41 @@ export type Action =
   | { kind: 'scale'; service: string; replicas: number }
   | { kind: 'set-image'; service: string; image: string }
   | { kind: 'restart'; service: string }
-  /** Without `revision`: to the last version that ran well. */
+  /** Without `revision`, rolls back to the last stable version. */
   | { kind: 'roll-back'; service: string; revision?: number }
   | { kind: 'roll-back-stack'; stack: string; revision?: number }
-  /** No answer contains the value. */
+  /** No response ever contains the value. */
   | { kind: 'set-variable'; stack: string; name: string; value: string; source: 'sealed' | 'plain' | 'generated' }
   | { kind: 'remove-variable'; stack: string; name: string }
   | { kind: 'promote'; service: string }
   | { kind: 'promote-stack'; stack: string }
   | { kind: 'set-availability'; node: string; availability: 'active' | 'pause' | 'drain'; moveVolumes?: boolean }
-  /** `volume` as in `swarm volume move`. `node` "": the managers choose. */
+  /** `volume` is written as for `swarm volume move`. If `node` is "", the managers choose the node. */
   | { kind: 'move-volume'; volume: string; node: string }
-  /** The last good backup of a volume whose data is lost. */
+  /** Restores the last good backup of a volume whose data is lost. */
   | { kind: 'restore-volume'; volume: string; node: string }
-  /** `accept`: the set counts, however much the data has shrunk. */
+  /** `accept`: count the backup set as good, however much the data has shrunk. */
   | { kind: 'back-up-stack'; stack: string; accept: boolean }
   | {
       kind: 'restore-stack';
       stack: string;
       set: { id: string; cluster: string; target: string };
       mode: 'in-place' | 'copy' | 'test';
-      /** Counts only for a copy. */
+      /** Used only in the mode `copy`. */
       copyName: string;
-      /** Counts only for a copy or a test. */
+      /** Used only in the modes `copy` and `test`. */
       allowEgress: boolean;
       dropConstraints: boolean;
     }
-  /** `operation`: its id, so that a later one is not cancelled in its place. */
+  /** `operation` is the operation's id, so that a later operation is not cancelled by mistake. */
   | { kind: 'cancel-stack-operation'; stack: string; operation: string }
-  /** `target` as in `swarm alert silence`; "": the cluster. `duration`: "2h". */
+  /**
+   * `target` is written as for `swarm alert silence`, or is "" for the whole cluster. `duration` is a text such as
+   * "2h".
+   */
   | { kind: 'silence'; target: string; duration: string; comment: string }
   | { kind: 'end-silence'; target: string }
-  /** Without `receiver`, the URL shows what it is. No answer contains a part of the URL. */
+  /** Without `receiver`, the kind of channel is detected from the URL. No response contains any part of the URL. */
   | { kind: 'add-channel'; url: string; name: string; receiver?: ChannelKind | undefined }
   | { kind: 'test-channel'; channel: string }
   | { kind: 'remove-channel'; channel: string }
@@ -49,39 +55,42 @@ export type Action =
 export type ActionOf<Kind extends Action['kind']> = Extract<Action, { kind: Kind }>;
 
 export interface Plan {
-  /** The `swarm` command that does the same. "": there is none. */
+  /** The equivalent `swarm` command. "" if there is none. */
   command: string;
   changes: Change[];
   /** Sentences about the action as a whole. */
   notes: string[];
   warnings: string[];
-  /** Whether the cluster is already as the action asks. */
+  /** Whether the action would change nothing, since the cluster is already in the requested state. */
   isNothing: boolean;
-  /** Stands for the state that the plan was made from. A run is refused if that has changed. */
+  /** A hash of the state that the plan is based on. A run is refused if that state has changed. */
   basis: string;
 }
 
 export interface Change {
   verb: 'create' | 'update' | 'remove';
-  /** "service", "secret", "node". */
+  /** The kind of object, such as "service", "secret" or "node". */
   kind: string;
   name: string;
-  /** "": there is nothing to say. */
+  /** The reason for the change, or a short remark. May be "". */
   why: string;
   differences: Difference[];
-  /** Which tasks start, stop or move, and what does not fit. */
+  /** Which tasks start, stop or move, and which cannot be placed. */
   effects: Effect[];
 }
 
 export interface Outcome {
-  /** A sentence about what was stored. */
+  /** A sentence that describes the stored change. */
   text: string;
-  /** Of a new webhook, for its signatures. Nothing shows it again. */
+  /** The signing secret of a new webhook. It is never shown again. */
   secret?: string;
 }
 
 export interface ActionCalls {
   'action.plan': Call<Action, Plan>;
-  /** It answers when the cluster has stored the change, and carries on by itself. Cancelling it does not stop it. */
+  /**
+   * Responds when the cluster has stored the change, which the cluster then carries out by itself. Cancelling the call
+   * does not stop the action.
+   */
   'action.run': Call<{ action: Action; basis: string }, Outcome>;
 }

@@ -1,28 +1,28 @@
-/** Who gets alerts, and when. The problems and the silences are in the picture. */
+/** Alert channels and alert rules. Current problems and silences are part of the cluster summary in picture.ts. */
 import type { DescribedRule } from '../../model/health/catalog.js';
 import type { AlertChannelSpec } from '../../proto/gen/swarm/v1/AlertChannelSpec.js';
 import type { Call, Nothing } from './messages.js';
 
 export type ChannelKind = AlertChannelSpec['kind'];
 
-/** No role gets a part of its URL. */
+/** Contains no part of the channel's URL, whatever the user's role. */
 export interface AlertChannelSummary {
   name: string;
   kind: ChannelKind;
-  /** `stopped`: it gets no messages until a test succeeds. */
+  /** `stopped`: the channel gets no messages until a test succeeds. */
   state: 'ok' | 'failing' | 'stopped';
   deliveredAt: string;
-  /** Why the last attempt has failed, and since when attempts fail. */
+  /** Why the last delivery failed, and since when deliveries have been failing. */
   failure: string;
   failingSince: string;
-  /** Numbers of messages. */
+  /** The numbers of messages that are queued, and that were lost. */
   waiting: number;
   lost: number;
 }
 
 export interface AlertRules {
   rules: DescribedRule[];
-  /** How long a problem must be gone before the all-clear, such as "2 minutes". */
+  /** How long a problem must be gone before its alert is resolved, such as "2 minutes". */
   calm: string;
 }
 

@@ -1,4 +1,4 @@
-/** The backup sets of whole stacks. */
+/** The data about backup sets. A backup set is a backup of a whole stack at one moment. */
 import type { BackupSet, StackOperation } from '../../proto/types.js';
 import type { Call } from './messages.js';
 import type { Operation } from './volumes.js';
@@ -8,19 +8,19 @@ export interface ProtectedStack {
   name: string;
   policy: { target: string; schedule: string; nextAt: string; keep: string; testSchedule: string; excluded: string[] };
   lastGood: { id: string; time: string; bytes: number } | null;
-  /** The time of the last set, if that does not count. */
+  /** The time of the last set, if that set is suspect: its data has shrunk so much that it does not count as good. */
   suspectAt: string;
   testedAt: string;
   hasFailedTest: boolean;
-  /** The health in the picture has their words. */
+  /** Only the number. The problems themselves are in the `health` of the cluster summary (picture.ts). */
   problemCount: number;
 }
 
 export interface SetOperation extends Operation {
   kind: StackOperation['kind'];
-  /** The stack that it works on. For a copy and a test, that is not `source`. */
+  /** The stack that the operation works on. For a copy or a restore test, it differs from `source`. */
   stack: string;
-  /** The stack that the set is of. */
+  /** The stack that was backed up in the set. */
   source: string;
   isCancellable: boolean;
 }
@@ -36,17 +36,18 @@ export interface StoredSet extends Pick<
   BackupSet,
   'id' | 'stack' | 'target' | 'time' | 'revision' | 'release' | 'bytes' | 'suspect'
 > {
-  /** The id of the cluster that has made it. */
+  /** The id of the cluster that created the set. */
   cluster: string;
+  /** Whether another cluster created the set. */
   isForeign: boolean;
 }
 
-/** "": all stacks. */
+/** "" selects all stacks. */
 type OfStack = { stack: string };
 
 export interface BackupSetCalls {
   /** The operations of a stack include those on its copies. */
   'sets.status': Call<OfStack, SetsStatus>;
-  /** Slow, since a node reads the target. The newest first. */
+  /** Slow, since a node must read the backup target. Returns the newest set first. */
   'sets.stored': Call<OfStack, { sets: StoredSet[]; errors: string[] }>;
 }

@@ -1,4 +1,7 @@
-/** All calls of the page. The compiler demands a row with a role for each, in web/server/calls.ts. */
+/**
+ * All calls that a browser tab can make to the web UI's server. The compiler requires a handler with a role for each,
+ * in web/server/calls.ts.
+ */
 import type { AccessCalls } from './access.js';
 import type { ActionCalls } from './actions.js';
 import type { AlertCalls } from './alerts.js';

@@ -1,21 +1,21 @@
-/** Deploying a stack from files that the tab sends. The server keeps none of them between calls. */
+/** The calls that deploy a stack from files that the browser uploads. The server keeps no files between calls. */
 import type { Line } from '../../stackfiles/deploy/progress-lines.js';
 import type { Plan } from './actions.js';
 import type { Call } from './messages.js';
 
-/** All that the files of a stack can refer to. Nothing comes from the server's disk or environment. */
+/** Everything that the stack's files can refer to. Nothing is read from the server's disk or environment. */
 export interface Upload {
-  /** `path`: where the file would be, seen from the folder in which the command runs. `data`: its bytes in base64. */
+  /** `path` is relative to the folder in which `swarm stack deploy` would run. `data` is the content in base64. */
   files: { path: string; data: string }[];
   /** The paths of the Compose files. Later ones override earlier ones. */
   compose: string[];
-  /** Lines of NAME=value. They stand for the command's environment. */
+  /** Lines of NAME=value. They take the place of the command's environment variables. */
   variables: string;
-  /** "": the name that the files give. */
+  /** The stack's name. "" uses the name in the Compose files. */
   name: string;
 }
 
-/** Lines and columns count from 1. */
+/** A position in an uploaded file. Lines and columns count from 1. */
 export interface Place {
   path: string;
   line: number;
@@ -26,22 +26,23 @@ export interface Remark {
   severity: 'error' | 'warning';
   text: string;
   place?: Place;
-  /** Set if it is about a variable without a value. */
+  /** Set if the diagnostic is about a variable that has no value. */
   variable?: string;
 }
 
 export interface Checked {
-  /** "": it has none, or no valid one. Then `nameProblem` says so. */
+  /** The stack's name. "" if it is missing or invalid, in which case `nameProblem` says why. */
   name: string;
   nameProblem: string;
+  /** The number of services. */
   services: number;
-  /** Errors first. */
+  /** Errors first, then warnings. */
   remarks: Remark[];
-  /** How many more there are. */
+  /** The number of diagnostics that were left out of `remarks`. */
   more: number;
-  /** The paths of the upload that were read. */
+  /** The paths of the uploaded files that were read. */
   used: string[];
-  /** Files that were looked for, and not found. */
+  /** The files that were looked up, but are missing from the upload. */
   wanted: { path: string; isRequired: boolean }[];
 }
 
@@ -53,7 +54,7 @@ export interface Deployment {
 
 export interface Stored {
   stack: string;
-  /** For `stack.progress`. 0: the cluster has made none. */
+  /** The revision to follow with `stack.progress`. 0 if the cluster created none. */
   revision: number;
 }
 
@@ -62,6 +63,9 @@ export type DeployNews = { line: Line } | { stored: Stored };
 export interface DeployCalls {
   'deploy.check': Call<Upload, Checked>;
   'deploy.plan': Call<Deployment, Plan>;
-  /** It ends when the cluster has stored all of the plan. Cancelling it does not stop the deploy. */
+  /**
+   * Ends when the cluster has stored all changes of the plan. Cancelling the call does not stop the deploy. `basis` is
+   * the hash from the plan that the user has seen.
+   */
   'deploy.run': Call<Deployment & { basis: string }, DeployNews>;
 }

@@ -1,32 +1,32 @@
-/** The lines of tasks, with what has happened between them. */
+/** The data of the log view: the log lines of tasks, interleaved with timeline events. */
 import type { Millis } from '../../lib/clock.js';
 import type { Tone } from '../../model/timeline/sentences.js';
 import type { Call, Nothing } from './messages.js';
 
 export interface LogSource {
   kind: 'service' | 'stack' | 'task';
-  /** Of a task: its id. */
+  /** The name of the service or stack, or the id of the task. */
   name: string;
 }
 
-/** Which lines are wanted. It goes by names, so it also selects what was removed. */
+/** Selects log lines. Sources are matched by name, so the lines of removed services and stacks can be selected too. */
 export interface LogQuery {
   source: LogSource;
   of: 'output' | 'stderr' | 'requests';
-  /** A regular expression of RE2. "": every line. */
+  /** An RE2 regular expression. "" matches every line. */
   pattern: string;
   ignoresCase: boolean;
-  /** Positions. `until` no longer counts. "": no bound. */
+  /** The range, as positions. `until` is exclusive. "" means no bound. */
   since: string;
   until: string;
 }
 
-/** Whether it leaves out lines that lie between those that it has. */
+/** Whether the query filters lines, so that consecutive results are not necessarily adjacent in the log. */
 export const isSearch = ({ of, pattern }: LogQuery): boolean => pattern !== '' || of === 'requests';
 
 /**
- * Begins with a time in UTC, with nine digits after the second. Positions sort as text. An entry has the same one
- * whenever it is read, so readers use them to continue, and to recognize what they have.
+ * Identifies an entry. It begins with a UTC time with nine fractional digits, and positions sort as text. An entry has
+ * the same position on every read, so readers use positions to resume and to drop duplicates.
  */
 export type Position = string;
 
@@ -40,22 +40,22 @@ export const byPosition = (a: { at: Position }, b: { at: Position }): number =>
 export interface LogLine {
   is: 'stdout' | 'stderr' | 'request';
   at: Position;
-  /** An id. */
+  /** The task's id. */
   task: string;
   text: string;
-  /** How much of a long line is left out. */
+  /** The number of bytes that were truncated from a long line. */
   cutBytes?: number;
 }
 
-/** An entry of the timeline, or a gap. */
+/** A timeline event, or a notice that lines are missing (a gap). */
 export interface LogEvent {
   is: 'event';
   at: Position;
   text: string;
   tone: Tone | 'gap';
-  /** Of a gap in the kept lines: from when to when they are missing. */
+  /** For a gap in the stored logs: the time range whose lines are missing. */
   span?: Span;
-  /** What the managers have kept of a task whose own log cannot be read. */
+  /** The last lines of a task as the managers have saved them, if the task's own log cannot be read. */
   lastLines?: string[];
 }
 
@@ -68,30 +68,37 @@ export type LogEntry = LogLine | LogEvent;
 
 export interface LogTask {
   id: string;
-  /** "web.2". In the log of a stack, it lacks the stack's name. Of requests: the node that took them. */
+  /**
+   * Such as "web.2". In a stack's log, the stack's prefix is omitted. For requests, this is the node that received
+   * them.
+   */
   name: string;
   node: string;
 }
 
 export interface LogPart {
-  /** Sorted. */
+  /** Sorted by position. */
   entries: LogEntry[];
-  /** Those of the lines in `entries`. */
+  /** The tasks that wrote the lines in `entries`. */
   tasks: LogTask[];
-  /** Why lines are missing, such as a node that is down. Unset: as before. */
+  /** Why lines are missing, such as a node being down. If unset, the previous notices still apply. */
   notices?: string[];
-  /** When the nodes were asked, by the server's clock. Only a part that reaches the present has it. */
+  /** When the nodes were queried, by the server's clock. Set only if the chunk reaches the present. */
   searchedAt?: Millis;
 }
 
+/** Describes the task, service or stack whose log is shown. */
 export interface LogSubject {
   title: string;
-  /** What it belongs to. "": nothing. */
+  /** The service and the stack that the source belongs to. "" if there is none. */
   service: string;
   stack: string;
   isRemoved: boolean;
-  /** `off`: it has routes, and none logs its requests. */
+  /**
+   * Whether there is a request log. `none`: the source has no routes. `off`: it has routes, but none logs its requests.
+   */
   requests: 'none' | 'off' | 'on';
+  /** The equivalent `swarm` command. */
   command: string;
 }
 
@@ -100,33 +107,36 @@ export type Direction = 'earlier' | 'later';
 export interface LogPageRequest {
   query: LogQuery;
   toward: Direction;
-  /** Null: the end of the query's range. An entry at this position counts as later. */
+  /** Null: the end of the query's range. An entry at exactly this position belongs to the later page. */
   from: Position | null;
 }
 
-/** All entries between `from` and `edge`. */
+/** All entries between the request's `from` and `edge`. */
 export interface LogPage extends LogPart {
   subject: LogSubject;
-  /** Where the next page begins. Null: there is none. */
+  /** Where the next page begins. Null if there is no further page. */
   edge: Position | null;
 }
 
 export interface LogFollowRequest {
   query: LogQuery;
-  /** Null: the beginning. */
+  /** Null: the beginning of the log. */
   from: Position | null;
-  /** The last line that the tab has of each task. */
+  /** For each task, the position of the last line that the tab already has. */
   known: Pick<LogLine, 'task' | 'at'>[];
-  /** The last one that the tab was told. */
+  /** The last `searchedAt` that the tab has received. */
   searchedAt: Millis;
 }
 
-/** The matches in equal parts of a span. Without a bound in the query, it reaches to the first match, or to now. */
+/**
+ * The number of matches in each of several equal time buckets. If the query has no bounds, the range is from the first
+ * match until now.
+ */
 export interface LogCounts extends Span {
-  /** Empty: nothing matches. */
+  /** Empty if nothing matches. */
   counts: number[];
   gaps: Span[];
-  /** False: the nodes are still counting. */
+  /** False while the nodes are still counting. */
   isComplete: boolean;
 }
 
@@ -138,9 +148,9 @@ export interface RemovedService {
 
 export interface LogCalls {
   logPage: Call<LogPageRequest, LogPage>;
-  /** The entries that the tab lacks, then new ones. Events may come again. */
+  /** Streams the entries that the tab is missing, and then new entries. Events may be sent more than once. */
   logFollow: Call<LogFollowRequest, LogPart>;
   logCounts: Call<LogQuery, LogCounts>;
-  /** The services that were removed while their lines may still be kept, the latest first. */
+  /** The removed services whose logs may still be retained, the most recently removed first. */
   logRemoved: Call<Nothing, RemovedService[]>;
 }

@@ -1,4 +1,4 @@
-/** What a tab and the server send to each other. All of it is JSON over one WebSocket. */
+/** The messages between a browser tab and the web UI's server. All are JSON, sent over one WebSocket. */
 
 import type { Role } from '../../lib/roles.js';
 
@@ -6,10 +6,13 @@ export type { Role };
 
 export const SOCKET_PATH = '/socket';
 export const SUBPROTOCOL = 'swarm-ts';
-/** A browser cannot set headers of a WebSocket, so the token follows this prefix in a second subprotocol. */
+/** Browsers cannot set headers on a WebSocket, so the token is sent as a second subprotocol, after this prefix. */
 export const TOKEN_PREFIX = 'token.';
 
-/** The form of one call: a request, then any number of items from the server and of inputs from the tab. */
+/**
+ * The types of one call: the tab sends a request, and then the server streams any number of items, while the tab may
+ * send inputs.
+ */
 export interface Call<Request, Item, Input = never> {
   request: Request;
   item: Item;
@@ -26,38 +29,40 @@ export type TabMessage =
 
 export type ServerMessage =
   | ({ type: 'hello' } & Hello)
-  /** Sent every HEARTBEAT_MS, since a browser shows scripts no pings. */
+  /** Sent every HEARTBEAT_MS, since scripts in a browser cannot see WebSocket pings. */
   | { type: 'heartbeat'; time: number }
   | { type: 'item'; id: number; item: unknown }
   | { type: 'end'; id: number; failure?: Failure };
 
 export const HEARTBEAT_MS = 2_000;
 
+/** The server's first message. `name` and `role` are those of the signed-in user. */
 export interface Hello {
   name: string;
   role: Role;
-  /** Those that the role `deploy` may change. */
+  /** The stacks that a user with the role `deploy` may change. */
   stacks: readonly string[];
-  /** The name of the host that serves the page. */
+  /** The name of the host that serves the web UI. */
   host: string;
   version: string;
-  /** Of the page's files. A tab that has loaded others must load again. */
+  /** A hash of the web UI's static files. A tab that has loaded another build must reload. */
   build: string;
   /** All times are milliseconds since the epoch by the server's clock, unless their type is `string`. */
   time: number;
 }
 
 export interface Failure {
-  /** Of lib/errors/. */
+  /** An error code from lib/errors/. */
   code: string;
   message: string;
-  /** Whether the same call may work a moment later. */
+  /** Whether the failure is transient, so that a retry may succeed. */
   isPassing: boolean;
 }
 
 /**
- * The only other route besides files. Each request has `Authorization: Bearer …`. POST exchanges the token of a link for
- * a `SignedIn`. GET tells whether a token still holds, and DELETE ends its sign-in.
+ * The only HTTP route besides the static files and the socket. Each request has `Authorization: Bearer …`. POST
+ * exchanges the token of a sign-in link for a `SignInResponse`. GET checks whether a token is still valid, and DELETE
+ * signs it out.
  */
 export const SIGN_IN_PATH = '/sign-in';
 

@@ -1,4 +1,4 @@
-/** The networks of the cluster. */
+/** The data of the network views. */
 import type { NetworkMember } from '../../proto/gen/swarm/v1/NetworkMember.js';
 import type { Call, Nothing } from './messages.js';
 
@@ -7,30 +7,31 @@ export type NetworkFlag = 'ingress' | 'encrypted' | 'internal' | 'attachable';
 export interface NetworkSummary {
   id: string;
   name: string;
-  /** "": none. */
+  /** "" if the network belongs to no stack. */
   stack: string;
   driver: string;
   subnets: string[];
   flags: NetworkFlag[];
-  /** How many services are in it. */
+  /** The number of services that use the network. */
   services: number;
-  /** Why it has no subnet. */
+  /** Why no subnet could be allocated. "" if there is no error. */
   error: string;
-  /** It goes when its last task has ended. */
+  /** Whether the network will be deleted once its last task has terminated. */
   isLeaving: boolean;
 }
 
-/** Of the IPv4 subnet. */
+/** Counts the addresses of the IPv4 subnet. */
 export interface Addresses {
   used: number;
   total: number;
 }
 
+/** A task, service or other object that holds addresses in a network. */
 export interface Holder {
   kind: NetworkMember['kind'];
   id: string;
   name: string;
-  /** The name of its node. "": it has none. */
+  /** The name of the holder's node. "" if it has none. */
   node: string;
   addresses: string[];
 }
@@ -38,17 +39,20 @@ export interface Holder {
 export interface NetworkDetail extends NetworkSummary, Addresses {
   createdAt: string;
   gateways: string[];
-  /** The VXLAN network identifier. 0: none yet. */
+  /** The VXLAN network identifier. 0 if none is assigned yet. */
   vni: number;
-  /** `address`: the virtual one. "": the name resolves to the tasks. */
+  /**
+   * The services in the network. `address` is the virtual IP, or "" if the service's name resolves directly to its
+   * tasks.
+   */
   users: { service: string; address: string; aliases: string[] }[];
-  /** All that have an address, in the order of the addresses. */
+  /** Everything that holds an address, sorted by address. */
   holders: Holder[];
 }
 
 export interface NetworkCalls {
   networks: Call<Nothing, NetworkSummary[]>;
-  /** It costs the manager more than the list does, and is renewed less often. */
+  /** More expensive for the manager than `networks`, so it is refreshed less often. */
   'networks.addresses': Call<Nothing, (Addresses & { id: string })[]>;
   network: Call<{ name: string }, NetworkDetail>;
 }

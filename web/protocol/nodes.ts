@@ -1,4 +1,4 @@
-/** What the picture does not say about nodes. */
+/** The data about nodes that the cluster summary (picture.ts) does not contain. */
 import type { Call, Nothing } from './messages.js';
 
 export interface Fill {
@@ -6,62 +6,63 @@ export interface Fill {
   total: number;
 }
 
-/** The means of the last minute that the history has. A measure that is missing was not measured. */
+/** The averages of the latest minute in the usage history. A resource is omitted if it was not measured. */
 export interface NodeUse {
   id: string;
-  /** In processors. */
+  /** In CPUs. */
   cpu?: Fill;
   memory?: Fill;
-  /** The fuller one of the disks with the engine's data and with swarmd's state. */
+  /** The fuller of two disks: the one with the engine's data, and the one with swarmd's state. */
   disk?: Fill;
 }
 
-/** A text that is "" is not known. */
+/** Unknown values are "". */
 export interface NodeDetails {
   hostname: string;
-  /** "linux/x86_64". */
+  /** Such as "linux/x86_64". */
   platform: string;
   joinedAt: string;
   downSince: string;
-  /** The managers' remark on its state. */
+  /** The managers' message about the node's state. */
   message: string;
   managerAddress: string;
   engineVersion: string;
   engineLabels: Record<string, string>;
+  /** When the node's certificate expires. */
   certificateEnd: string;
-  /** What tasks may do there beyond a plain container. */
+  /** The privileges that tasks may use on this node beyond a plain container (`swarmd --allow`). */
   allowed: string[];
-  /** What its host lacks, as `swarm check` says it there. */
+  /** The requirements that the host does not meet, as `swarm check` reports them there. */
   shortcomings: string[];
-  /** Null: it is not drained. */
+  /** Null unless the node's availability is `drain`. */
   drain: Drain | null;
 }
 
 export interface Drain {
-  /** When tasks stop that cannot run elsewhere. "": at once. */
+  /** When the tasks that cannot run elsewhere are stopped. "" means immediately. */
   deadline: string;
-  /** `reason` is "" for a task whose turn has not come yet. */
+  /** The tasks that are still on the node. `reason` is "" for a task that is only waiting for its turn. */
   left: { taskId: string; reason: string }[];
 }
 
 /** A local volume that has a copy on the node. */
 export interface NodeVolume {
   id: string;
-  /** `true`: the copy that tasks use. The others are as in `swarm volume ls`. */
+  /** `true`: the authoritative copy, which tasks use. The other states are as in `swarm volume ls`. */
   copy: 'true' | 'stale' | 'split' | 'copied';
   services: string[];
 }
 
-/** What a task uses now, as its engine says. */
+/** A task's current usage, as its engine reports it. */
 export interface TaskUse {
   id: string;
-  /** In processors. */
+  /** In CPUs. */
   cpu: number;
   memory: number;
 }
 
 export interface NodeCalls {
-  /** Of the nodes that are up. */
+  /** Covers only the nodes that are up. */
   'nodes.use': Call<Nothing, NodeUse[]>;
   'node.details': Call<{ id: string }, NodeDetails>;
   /** Tasks that could not be measured are left out. */

@@ -1,4 +1,7 @@
-/** The picture: a slim copy of the cluster's state, which each tab keeps. Views ask for details by other calls. */
+/**
+ * The cluster summary: a slim copy of the nodes, services, tasks and health, which each tab keeps. The call `picture`
+ * streams it. Views fetch details with other calls.
+ */
 import type { Health } from '../../proto/gen/swarm/v1/Health.js';
 import type { Call, Nothing } from './messages.js';
 
@@ -10,7 +13,7 @@ export interface NodeSummary {
   isUp: boolean;
   availability: 'active' | 'pause' | 'drain';
   labels: Record<string, string>;
-  /** Of its swarmd. "": it does not say. */
+  /** The version of the node's swarmd. "" if the node does not report it. */
   version: string;
   cpus: number;
   memory: number;
@@ -19,43 +22,48 @@ export interface NodeSummary {
 export interface ServiceSummary {
   id: string;
   name: string;
-  /** "": none. */
+  /** "" if the service belongs to no stack. */
   stack: string;
   image: string;
   mode: 'replicated' | 'global' | 'replicated_job' | 'global_job';
-  /** The tasks that serve, and how many should. For a job: those that have completed, and how many must. */
+  /**
+   * The number of serving tasks, and the desired number. For a job: the completed tasks, and the required completions.
+   */
   up: number;
   wanted: number;
   activity: 'none' | 'stopped' | 'updating' | 'rolling_back' | 'paused' | 'canary';
-  /** "8080:80/tcp". */
+  /** Such as "8080:80/tcp". */
   ports: string[];
-  /** Of its routes. */
+  /** The host names of the service's routes. */
   hosts: string[];
-  /** The share of the requests to its routes that canaries get now. Null: there are none, or they count like other tasks. */
+  /**
+   * The percentage of requests that currently goes to canaries. Null if there are no canaries, or if they get the same
+   * share as other tasks.
+   */
   canaryPercent: number | null;
-  /** Its stack file has a top-level `x-backup`. */
+  /** Whether the service's stack file has a top-level `x-backup`. */
   hasStackBackup: boolean;
 }
 
-/** Tasks that have ended are left out, unless they are the last word of their slot. */
+/** Terminated tasks are omitted, unless they are still the latest task of their slot. */
 export interface TaskSummary {
   id: string;
   serviceId: string;
-  /** "": it has no node yet. */
+  /** "" if the task has no node yet. */
   nodeId: string;
-  /** 0: of a global service. */
+  /** 0 for a task of a global service. */
   slot: number;
   phase: Phase;
-  /** `old`: it runs an earlier version than its service asks for. */
+  /** `old`: the task runs an earlier version than its service specifies. */
   version: 'current' | 'old' | 'canary';
-  /** What is reserved for it on its node now. */
+  /** The CPUs and the memory that are currently reserved for the task on its node. */
   cpus: number;
   memory: number;
-  /** Why it waits, or has failed. "": there is nothing to say. */
+  /** Why the task is waiting or has failed. May be "". */
   why: string;
 }
 
-/** `waiting`: for a node, other services, data, or the end of a restart delay. `lost`: its node is down. */
+/** `waiting`: for a node, other services, data, or the end of a restart delay. `lost`: the task's node is down. */
 export type Phase = 'waiting' | 'starting' | 'running' | 'unready' | 'stopping' | 'lost' | 'failed' | 'done';
 
 export interface TableChange<Row> {
@@ -64,21 +72,21 @@ export interface TableChange<Row> {
 }
 
 export interface PictureChange {
-  /** It replaces all nodes, services and tasks that the tab has. */
+  /** If set, this update replaces all nodes, services and tasks that the tab has. */
   isWhole?: true;
   nodes?: TableChange<NodeSummary>;
   services?: TableChange<ServiceSummary>;
   tasks?: TableChange<TaskSummary>;
   health?: Omit<Health, 'time' | 'traffic'>;
-  /** Apart from the health, since it changes with each sample, and nearly every view reads the health. */
+  /** Separate from `health`, since traffic changes with each sample, and nearly every view reads `health`. */
   traffic?: Health['traffic'];
-  /** Null: the picture is current. */
+  /** Null means that the summary is current again. */
   outage?: Outage | null;
 }
 
-/** The server cannot tell whether its copy of the state is current. */
+/** Reports that the server cannot confirm that its copy of the cluster state is current. */
 export interface Outage {
-  /** When it last could. Null: never since it has started. */
+  /** When the state was last confirmed. Null if it has not been since the server started. */
   since: number | null;
   why: string;
 }

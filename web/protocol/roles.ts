@@ -1,9 +1,12 @@
-/** What the page offers to each role. The managers decide again, by model/access/table.ts. */
+/**
+ * Decides which actions the web UI offers to each role. The managers authorize each request again, by
+ * model/access/table.ts.
+ */
 import { coversStack } from '../../lib/stack-patterns.js';
 import type { Holder } from '../../proto/rpc/caller.js';
 import type { Action } from './actions.js';
 
-/** The others, such as a restore, need an admin even on the user's own stack. */
+/** The stack actions that the role `deploy` may run on its own stacks. All others, such as a restore, need an admin. */
 const OWN_STACK_ACTIONS: readonly Action['kind'][] = [
   'roll-back-stack',
   'promote-stack',

@@ -1,23 +1,25 @@
-/** The routes of services, and the proxies that serve them. */
+/** The data about the HTTP routes of services, and the proxies that serve them. */
 import type { CertificateReport } from '../../proto/gen/swarm/v1/CertificateReport.js';
 import type { ProxyStatus } from '../../proto/gen/swarm/v1/ProxyStatus.js';
 import type { Call } from './messages.js';
 
 export interface RouteSummary {
-  /** The host with the path: "shop.example.com/api". */
+  /** The host and the path, such as "shop.example.com/api". */
   name: string;
-  /** Where a browser reaches it. "": its host has a wildcard. */
+  /** The URL at which a browser reaches the route. "" if the host has a wildcard. */
   url: string;
   service: string;
   target: Tasks | Redirect;
-  /** Null: it is served by plain HTTP only. */
+  /** Null if the route is served only over plain HTTP. */
   certificate: Certificate | null;
-  /** As options of the short form: "rate=10/s". */
+  /** The route's rules, written as options of the short syntax, such as "rate=10/s". */
   rules: string[];
   isInMaintenance: boolean;
-  /** Why it answers nobody. "": it is open. */
+  /** Why the route rejects all requests. "" if it is open. */
   closed: string;
-  /** The names of the nodes that answer 503, since they are too old for rules or maintenance. */
+  /**
+   * The names of the nodes that respond with 503, since their version is too old for route rules or maintenance mode.
+   */
   closedOn: string[];
 }
 
@@ -32,9 +34,9 @@ export interface Redirect {
 }
 
 export interface Certificate extends Pick<CertificateReport, 'state' | 'issuer' | 'problem'> {
-  /** "": there is none yet. */
+  /** "" if no certificate has been issued yet. */
   expiresAt: string;
-  /** "": none is planned. */
+  /** The next attempt to obtain a certificate. "" if none is planned. */
   nextAttemptAt: string;
 }
 
@@ -42,11 +44,11 @@ export interface ProxySummary {
   nodeId: string;
   address: string;
   /**
-   * `outdated`: it serves an older configuration. `blocked`: the host's firewall refuses visitors. `absent`: the node
-   * runs none, or does not answer.
+   * `outdated`: the proxy serves an older configuration. `blocked`: the host's firewall rejects clients. `absent`: the
+   * node runs no proxy, or does not respond.
    */
   state: ProxyStatus['state'] | 'outdated' | 'blocked' | 'absent';
-  /** Why it is in this state. "": there is nothing to say. */
+  /** Why the proxy is in this state. May be "". */
   why: string;
   image: string;
 }
@@ -58,6 +60,6 @@ export interface Routes {
 }
 
 export interface RouteCalls {
-  /** `service`: only the routes of this one. "": all. */
+  /** Returns the routes of `service`, or of all services if it is "". */
   routes: Call<{ service: string }, Routes>;
 }

@@ -1,16 +1,16 @@
-/** What the view of one service shows beyond the picture. */
+/** The data of a service's view, beyond what the cluster summary (picture.ts) contains. */
 import type { Difference } from '../../model/words/differences.js';
 import type { Call } from './messages.js';
 
 export interface ServiceDetails {
   createdAt: string;
-  /** Whether there is something to roll back. */
+  /** Whether there is a previous version to roll back to. */
   hasBeenChanged: boolean;
-  /** The number that a user has asked for. Null: it has another mode. */
+  /** The desired number of replicas. Null if the service is not in replicated mode. */
   replicas: number | null;
-  /** Sentences about what holds it back, such as that it is stopped. */
+  /** Messages about what holds the service back, such as being stopped. */
   notes: string[];
-  /** When the last run of a job began. "": never. */
+  /** When the last run of a job began. "" if it has never run. */
   lastRun: string;
   schedule: Schedule | null;
   autoUpdate: Schedule | null;
@@ -21,12 +21,12 @@ export interface ServiceDetails {
   secrets: string[];
   configs: string[];
   dependsOn: Reference[];
-  /** In the words of a stack file. */
+  /** The settings, under the keys that a stack file uses. */
   settings: Setting[];
 }
 
 export interface Schedule {
-  /** "0 3 * * *". */
+  /** A cron expression, such as "0 3 * * *". */
   times: string;
   next: number | null;
 }
@@ -39,101 +39,108 @@ export interface Autoscale {
 }
 
 export interface Port {
-  /** "8080", or "127.0.0.1:8080". "": each task gets its own number. */
+  /** Such as "8080" or "127.0.0.1:8080". "" if each task gets its own port number. */
   published: string;
-  /** "80", or "53/udp". */
+  /** Such as "80" or "53/udp". */
   target: string;
-  /** Otherwise it is published on every node. */
+  /** Whether the port is published only on each task's node. Otherwise, it is published on every node. */
   isOnHost: boolean;
 }
 
 export interface Reference {
   name: string;
-  /** Whether it has a view. A network of the engines has none, nor has a service that does not exist. */
+  /**
+   * Whether the web UI has a view to link to. It has none for an engine's local network, or for a service that does not
+   * exist.
+   */
   hasView: boolean;
 }
 
-/** `name` is that of a volume, a path on the node, or a word such as "tmpfs". */
+/** `name` is a volume's name, a path on the node, or a word such as "tmpfs". */
 export interface Mount extends Reference {
   target: string;
 }
 
 export interface Setting {
   key: string;
-  /** Null: the role may not see it. */
+  /** Null if the user's role may not see the value. */
   value: string | null;
-  /** Set if the value has a password: what is shown until the user asks. */
+  /** Set if the value contains a password. This masked form is shown until the user reveals the value. */
   masked?: string;
 }
 
 export interface ServiceTasks {
-  /** Of the tasks in the picture, by id. */
+  /** A note for each task in the cluster summary, by task id. */
   present: Record<string, TaskNote>;
-  /** Of the tasks that run an earlier version. */
+  /** The images of the tasks that run an earlier version. */
   oldImages: string[];
   /** The newest first. */
   ended: EndedTask[];
-  /** The managers keep that many more. */
+  /** The number of further terminated tasks that the managers keep. */
   moreEnded: number;
   progress: Progress | null;
 }
 
 export interface TaskNote {
   runsSince?: number;
-  /** It may not start before this time. */
+  /** The task may not start before this time. */
   startsAt?: number;
-  /** The task before it in its slot has failed, not long ago. `inARow` counts early failures. */
+  /**
+   * Set if the previous task in this slot has failed recently. `inARow` counts consecutive failures soon after a start.
+   */
   failure?: { task: string; at: string; error: string; inARow: number; hasLogs: boolean };
 }
 
 export interface EndedTask {
   id: string;
-  /** "Task 2 on h1". */
+  /** Such as "Task 2 on h1". */
   label: string;
-  /** `rejected`: its node could not create its container. `lost`: its node is down or gone. */
+  /** `rejected`: the node could not create the container. `lost`: the node is down or was removed. */
   end: 'failed' | 'rejected' | 'done' | 'stopped' | 'lost';
-  /** By the clock of its node, as the times in its logs are. */
+  /** When the task terminated, by its node's clock, like the times in its logs. */
   at: string;
-  /** Null: it never ran. */
+  /** How long the task ran. Null if it never ran. */
   ranFor: number | null;
   exitCode: number | null;
-  /** What is known beyond the exit code. */
+  /** The error message, without the exit code. */
   error: string;
   image: string;
   hasLogs: boolean;
 }
 
-/** An update that is under way, paused or has just ended, or the last run of a job. */
+/** The progress of an update that is running, paused or recently completed, or of the last run of a job. */
 export interface Progress {
   of: 'update' | 'rollback' | 'run';
-  /** `holding`: its canaries are up, and wait for their promotion. `failed`: it does not continue by itself. */
+  /**
+   * `holding`: the canaries are up, and wait to be promoted. `failed`: the update or run does not continue by itself.
+   */
   state: 'under_way' | 'holding' | 'failed' | 'completed';
   done: number;
   wanted: number;
-  /** "2 of 5 tasks run the new version". */
+  /** Such as "2 of 5 tasks run the new version". */
   count: string;
-  /** What it waits for, or why it has failed. */
+  /** What the update or run is waiting for, or why it has failed. */
   sentences: string[];
   since: number;
-  /** Where the bars end. Null: they grow. */
+  /** The time at which the waterfall's bars end. Null while they still grow. */
   until: number | null;
-  /** The oldest first. Of many, the failed ones and the newest. */
+  /** One bar for each task, the oldest first. If there are too many, only the failed and the newest tasks have one. */
   bars: Bar[];
   moreBars: number;
-  /** How long a task was in each stage on average. It includes the tasks without a bar. */
+  /** The average time that a task spent in each stage, including the tasks without a bar. */
   means: { stage: Stage; span: number }[];
 }
 
 /**
- * `queued`: its container is there, and waits for its turn. `starting` lasts until it is healthy and ready. `unknown`:
- * some of the stages before `running`, while nobody watched.
+ * `queued`: the container exists, and waits for its turn to start. `starting` lasts until the task is healthy and
+ * ready. `unknown`: any of the stages before `running`, if the server did not observe them.
  */
 export type Stage = 'waiting' | 'placed' | 'pulling' | 'queued' | 'starting' | 'unknown' | 'running';
 
 export interface Span {
   stage: Stage;
   from: number;
-  /** Null: it still lasts. */
+  /** Null while the task is still in this stage. */
   to: number | null;
 }
 
@@ -141,34 +148,34 @@ export interface Bar {
   id: string;
   label: string;
   spans: Span[];
-  /** Null: it has not ended. */
+  /** Null if the task has not terminated. */
   end: EndedTask['end'] | null;
 }
 
 export interface Revision {
   number: number;
   createdAt: string;
-  /** "": the managers, or not known. */
+  /** "" if the managers made the change, or the author is unknown. */
   author: string;
   cause: 'found' | 'created' | 'updated' | 'auto_updated' | 'rolled_back';
-  /** The revision that a rollback has returned to. 0: none. */
+  /** The revision that this rollback restored. 0 if this is not a rollback. */
   restores: number;
-  /** The revision of its stack that has made it. 0: none. */
+  /** The stack revision that created this service revision. 0 if there is none. */
   deploy: number;
-  /** `well` stays, even if its tasks fail later. */
+  /** `well`: the revision was stable. This outcome stays, even if its tasks fail later. */
   outcome: 'untried' | 'well' | 'failed';
-  /** Whether it has run well, and then its last tasks have failed again and again. */
+  /** Whether the revision was stable at first, but its latest tasks failed repeatedly. */
   hasRelapsed: boolean;
-  /** Whether the service has this version now. A rollback makes two revisions with one version. */
+  /** Whether the service currently has this revision's spec. After a rollback, two revisions have the same spec. */
   isInForce: boolean;
   image: string;
-  /** From the revision before. Null: that one is not kept. */
+  /** The differences from the previous revision. Null if that revision is no longer kept. */
   differences: Difference[] | null;
 }
 
 export interface ServiceCalls {
   'service.details': Call<{ service: string }, ServiceDetails>;
   'service.tasks': Call<{ service: string }, ServiceTasks>;
-  /** The newest first. Unlike the other calls, it needs a majority. */
+  /** The newest first. Unlike the other calls, this one needs a quorum of the managers. */
   'service.revisions': Call<{ service: string }, Revision[]>;
 }

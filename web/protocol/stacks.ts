@@ -1,18 +1,18 @@
-/** Stacks and their revisions. The standing of their services is in the picture. */
+/** The data about stacks and their revisions. The status of their services is in the cluster summary (picture.ts). */
 import type { VariableStanding } from '../../model/variables/standing.js';
 import type { Difference } from '../../model/words/differences.js';
 import type { StackRevision } from '../../proto/types.js';
 import type { Call, Nothing } from './messages.js';
 
-/** What a service of a stack is connected to. */
+/** A service of a stack, with its dependencies and the objects that it uses. */
 export interface Member {
   name: string;
   waitsFor: { service: string; condition: 'started' | 'healthy' | 'completed' }[];
-  /** Ids. The call `networks` has their names, but needs a majority of the managers. */
+  /** Network ids. The call `networks` has their names, but needs a quorum of the managers. */
   networks: string[];
-  /** Such as "host". */
+  /** The engine's local networks, such as "host". */
   engineNetworks: string[];
-  /** `isTracked`: the managers have a record under this name. */
+  /** `isTracked`: the managers have a volume record with this name. */
   volumes: { name: string; isTracked: boolean }[];
   secrets: string[];
   configs: string[];
@@ -20,12 +20,12 @@ export interface Member {
 
 export interface Revision extends Pick<StackRevision, 'number' | 'name' | 'restores' | 'author'> {
   cause: StackRevision['cause'] | 'removed';
-  /** `faulty`: it had succeeded, and then went wrong. */
+  /** `faulty`: the revision succeeded, but went wrong later. */
   state: StackRevision['state'] | 'faulty';
-  /** Why it has failed or is faulty, or what has superseded it. */
+  /** Why the revision has failed or is faulty, or what has superseded it. */
   message: string;
   createdAt: string;
-  /** "": it has not ended. */
+  /** "" if the revision has not ended. */
   endedAt: string;
   isUnderWay: boolean;
 }
@@ -37,11 +37,11 @@ export interface ServiceChange {
 
 export interface Progress {
   revision: Revision;
-  /** Those that it changes. Empty once another revision has changed them again. */
+  /** The services that the revision changes. Empty once a later revision has changed them again. */
   services: ServiceProgress[];
-  /** The number of the revision that undoes it after its failure. 0: none. */
+  /** The number of the revision that rolls this one back after a failure. 0 if there is none. */
   rollback: number;
-  /** Set while the rest may be out of date. */
+  /** Why the other fields may be out of date. "" if they are current. */
   obstacle: string;
   warnings: string[];
 }
@@ -49,11 +49,11 @@ export interface Progress {
 export interface ServiceProgress {
   name: string;
   phase: 'queued' | 'waiting' | 'awaits_promotion' | 'done' | 'failed';
-  /** "2 out of 3 tasks". */
+  /** Such as "2 out of 3 tasks". */
   text: string;
-  /** From 0 to 1. */
+  /** The completed fraction, from 0 to 1. */
   share: number;
-  /** What it waits for, or why it has failed. */
+  /** What the service is waiting for, or why it has failed. */
   remarks: string[];
 }
 
@@ -62,14 +62,14 @@ type OfStack = { stack: string };
 export interface StackCalls {
   /** The last revision of each stack that has one. */
   'stacks.last': Call<Nothing, (OfStack & Revision)[]>;
-  /** The services in tiers: each depends only on those of earlier tiers. */
+  /** The services in tiers: each service depends only on services of earlier tiers. */
   'stack.tiers': Call<OfStack, Member[][]>;
   'stack.variables': Call<OfStack, VariableStanding[]>;
-  /** The newest first. `unavailable`: why the cluster keeps none. */
+  /** The newest first. `unavailable` says why the cluster keeps no revisions, if that is the case. */
   'stack.revisions': Call<OfStack, { revisions: Revision[]; unavailable: string }>;
-  /** What each revision up to `last` has changed. One is left out if the revision before it is not kept. */
+  /** What each revision up to `last` has changed. A revision is omitted if its predecessor is no longer kept. */
   'stack.changes': Call<OfStack & { last: number }, { number: number; changes: ServiceChange[] }[]>;
-  /** `from` 0: a stack without services. `to` null: the services as they are now. */
+  /** Compares two revisions. `from` 0 means an empty stack, and `to` null means the current services. */
   'stack.diff': Call<OfStack & { from: number; to: number | null }, (ServiceChange & { differences: Difference[] })[]>;
   /** Ends when the revision has ended. */
   'stack.progress': Call<OfStack & { revision: number }, Progress>;

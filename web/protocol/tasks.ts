@@ -1,8 +1,8 @@
-/** One task, which may have ended. */
+/** The details of one task, which may have terminated. */
 import type { Call } from './messages.js';
 import type { TaskSummary } from './picture.js';
 
-/** 0: not set. */
+/** 0 means not set. */
 export interface Amounts {
   cpus: number;
   memory: number;
@@ -10,38 +10,41 @@ export interface Amounts {
 
 export interface TaskDetails {
   summary: TaskSummary;
-  /** "web.2". */
+  /** Such as "web.2". */
   name: string;
-  /** "": it was removed. */
+  /** The service's name. "" if the service was removed. */
   service: string;
-  /** As `swarm service ps` calls it, such as "preparing". */
+  /** The state as `swarm service ps` shows it, such as "preparing". */
   state: string;
-  /** When it has reached that state. */
+  /** When the task reached that state. */
   since: string;
   createdAt: string;
-  /** Why it waits or has failed, in full. "": there is nothing to say. */
+  /** Why the task is waiting or has failed, not truncated. May be "". */
   why: string;
-  /** Of the engine, such as that the kernel cannot apply a limit. */
+  /** A warning from the engine, for example that the kernel cannot apply a limit. */
   warning: string;
-  /** Null: it has not ended, or has never run. */
+  /** Null if the task has not terminated, or has never run. */
   exitCode: number | null;
   hasRun: boolean;
   image: string;
   containerId: string;
-  /** `network` is "" if it is removed. */
+  /** `network` is "" if the network was removed. */
   addresses: { network: string; addresses: string[] }[];
-  /** Those that it publishes on its node: "8080:80/tcp". */
+  /** The ports that the task publishes on its node, such as "8080:80/tcp". */
   ports: string[];
   reservations: Amounts;
   limits: Amounts;
-  /** The other tasks of its slot that the managers still have, the newest first. */
+  /** The other tasks of the same slot that the managers still keep, the newest first. */
   others: { summary: TaskSummary; createdAt: string }[];
 }
 
-/** What `swarm task why` says. */
+/** Explains a task's placement, as `swarm task why` does. */
 export interface Explanation {
   summary: string;
-  /** Nodes of which the same is said are together. The task's own node comes first, then those that could run it. */
+  /**
+   * Nodes with the same reasons (`says`) share an entry. The task's own node comes first, then the nodes that could run
+   * it (`fits`).
+   */
   verdicts: { nodeIds: string[]; says: string[]; fits: boolean }[];
 }
 

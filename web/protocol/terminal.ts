@@ -1,4 +1,7 @@
-/** A shell in a task. Bytes travel in base64, so a character may be split between two messages. */
+/**
+ * The protocol for a shell in a task. Bytes are sent in base64, so a multi-byte character may be split between two
+ * messages.
+ */
 import type { Call } from './messages.js';
 
 export interface Size {
@@ -7,13 +10,14 @@ export interface Size {
 }
 
 /**
- * Each side stops sending when the other has not confirmed this many bytes. A WebSocket cannot do that: a browser reads
- * it at any speed, and the other calls of the tab must not wait.
+ * Flow control: each side stops sending when this many bytes are not yet acknowledged by a `confirmation` message. The
+ * WebSocket's own backpressure cannot do this, since a browser reads the socket at any speed, and the tab's other calls
+ * must not be blocked.
  */
 export const UNCONFIRMED_BYTES_MAX = 128 * 1024;
 
 export type TerminalItem =
-  /** The shell takes input from now on. */
+  /** The shell accepts input from now on. */
   | { is: 'open' }
   | { is: 'output'; data: string }
   | { is: 'confirmation'; bytes: number }
@@ -25,6 +29,6 @@ export type TerminalInput =
   | { is: 'size'; size: Size };
 
 export interface TerminalCalls {
-  /** `task`: an id. The shell ends with the call. */
+  /** `task` is a task id. The shell is terminated when the call ends. */
   terminal: Call<{ task: string; size: Size }, TerminalItem, TerminalInput>;
 }

@@ -1,4 +1,7 @@
-/** What has happened, and what was used. `since` and `until` are as in `swarm timeline`: times, or spans such as "6h". */
+/**
+ * The data of the timeline (the cluster's event history) and of the usage charts. `since` and `until` are written as
+ * for `swarm timeline`: times, or durations such as "6h".
+ */
 import type { Relation } from '../../model/timeline/before.js';
 import type { Kind } from '../../model/timeline/kinds.js';
 import type { Tone } from '../../model/timeline/sentences.js';
@@ -9,67 +12,68 @@ import type { TableChange } from './picture.js';
 
 export type { Kind, Relation };
 
-/** One sentence of the timeline. Equal ones that follow each other are folded into it. */
+/** One row of the timeline. Consecutive identical events are merged into one. */
 export interface Happening {
-  /** Ids sort as text, in the order in which things happened. */
+  /** Ids sort as text, in chronological order. */
   id: string;
   kind: Kind | 'gap';
   tone: Tone;
   text: string;
-  /** A few more words: what was changed, or how a deploy has ended. */
+  /** A short addition to the text: what was changed, or how a deploy ended. */
   note: string;
   time: number;
-  /** The time of its last repeat, or the end of a gap or of a deploy. Otherwise it equals `time`. */
+  /** The time of the event's last repetition, or the end of a gap or of a deploy. Otherwise equal to `time`. */
   until: number;
-  /** Names. "": none. */
+  /** The names of the objects concerned. "" if there is none. */
   service: string;
   stack: string;
   node: string;
   volume: string;
   differences: Difference[];
   logLines: string[];
-  /** Of a deploy. */
+  /** The sub-events of a deploy. */
   parts: Happening[];
-  /** How many differences or parts are left out. */
+  /** The number of differences or sub-events that were omitted. */
   leftOut: number;
-  /** It begins or ends something that lasts, such as the absence of a node. Both have the same `of`. */
+  /** Set if the event begins or ends a lasting condition, such as a node being down. Both events have the same `of`. */
   edge?: { of: string; is: 'begin' | 'end' };
 }
 
 export interface StoryRequest {
-  /** "": the whole cluster. */
+  /** The name of a service, stack or node. "" for the whole cluster. */
   subject: string;
-  /** "": all. `edits`: the changes, without routine work such as backups. */
+  /** "" selects all kinds. `edits` selects changes, without routine work such as backups. */
   kind: Kind | 'edits' | '';
-  /** "": the last day, and the changes before it. */
+  /** "" selects all events of the last day, and only changes before that. */
   since: string;
-  /** "": it goes on with what happens. */
+  /** If "", the call keeps streaming new events. */
   until: string;
-  /** Only the latest ones. */
+  /** The maximum number of events. The latest ones are returned. */
   most: number;
 }
 
 export interface StoryChange extends TableChange<Happening> {
-  /** It replaces all that the tab has. */
+  /** Whether this update replaces all events that the tab has. */
   isWhole: boolean;
-  /** There was too much, so something is left out before this time. Null: nothing is. */
+  /** Some events before this time were omitted, since there were too many. Null if none were. */
   cutAt: number | null;
-  /** The `swarm` command that prints the same. */
+  /** The equivalent `swarm` command. */
   command: string;
 }
 
+/** A change that preceded a failure, and how it is related to the object that failed. */
 export interface Suspect {
   relation: Relation;
   change: Happening;
 }
 
-/** A hole is null. */
+/** A missing data point is null. */
 export type Values = (number | null)[];
 
 export interface Line {
   name: string;
   means: Values;
-  /** Empty where several lines are compared. */
+  /** Empty in a chart that compares several lines. */
   peaks: Values;
   mean: number;
   peak: number;
@@ -79,22 +83,22 @@ export interface Chart {
   title: string;
   unit: 'cpus' | 'bytes' | 'bytes/s' | 'requests/s' | 'seconds';
   lines: Line[];
-  /** The sum of the tasks' limits, or what a node has. */
+  /** The sum of the tasks' limits, or a node's capacity. */
   limit?: { name: string; values: Values };
 }
 
 export interface Charts {
-  /** The beginning of the first point, and the length of each. */
+  /** The start time of the first data point, and the duration of each. */
   start: number;
   step: number;
-  /** Processor and memory come first, also without lines. The others are there if they were measured. */
+  /** CPU and memory come first, even without data. The other charts are included only if they have data. */
   charts: Chart[];
 }
 
 export interface ChartsRequest {
-  /** "": whatever has this name. */
+  /** "" matches any kind of object that has this name. */
   kind: SeriesKind | '';
-  /** "": the heaviest services. */
+  /** "" selects the services with the highest usage. */
   name: string;
   since: string;
   until: string;

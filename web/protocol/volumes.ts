@@ -1,24 +1,27 @@
-/** The local volumes of which the managers keep records. */
+/**
+ * The data about the local volumes that the managers track. A volume's "true copy" is its authoritative copy, which
+ * tasks use.
+ */
 import type { BackupPolicy, VolumeCopy, VolumeOperation } from '../../proto/types.js';
 import type { Call, Nothing } from './messages.js';
 
 export interface VolumeSummary {
-  /** Its name, with "@…" if several have that name. Troubles and addresses use it. */
+  /** The volume's name, followed by "@…" if several volumes have that name. Health problems and URLs use this id. */
   id: string;
-  /** The node with the true copy. Null: the next task chooses one. */
+  /** The node with the true copy. Null if the next task will choose the node. */
   home: Place | null;
-  /** The true copy is no longer on its node. */
+  /** Whether the true copy has disappeared from its node. */
   isMissing: boolean;
-  /** Every node may reach its data. */
+  /** Whether the volume has a driver or options, so that every node may reach its data. */
   hasDriver: boolean;
   isInUse: boolean;
-  /** Those that are bound to the true copy, and those with a task on it. */
+  /** The services that are bound to the true copy, or that have a task using it. */
   services: string[];
   copies: (Place & { state: VolumeCopy['state']; since: string; setAsideAs: string })[];
-  /** The one under way. */
+  /** The operation in progress. */
   operation: Operation | null;
   hasBackups: boolean;
-  /** "": there is none. */
+  /** "" if there is no backup. */
   lastBackupAt: string;
 }
 
@@ -30,49 +33,50 @@ export interface Place {
 
 export interface Operation extends Pick<VolumeOperation, 'id' | 'automatic'> {
   kind: VolumeOperation['kind'] | 'switchover' | 'failover';
-  /** `suspect`: it has stored a backup that does not count. */
+  /** `suspect`: the operation stored a backup that was empty or had shrunk, and so does not count as good. */
   state: VolumeOperation['state'] | 'suspect';
   requestedAt: string;
-  /** What it is doing, or how it has ended. */
+  /** What the operation is doing, or how it ended. */
   text: string;
-  /** From 0 to 1. Null: not known. */
+  /** The completed fraction, from 0 to 1. Null if unknown. */
   share: number | null;
 }
 
-/** A restore can go back to any moment in it. */
+/** A time range in which any moment can be restored. */
 export interface Span {
   from: string;
   until: string;
 }
 
 export interface VolumeDetail extends VolumeSummary {
-  /** How commands and actions name it. */
+  /** The reference that commands and actions use for the volume. */
   ref: string;
   tasks: { id: string; name: string }[];
+  /** What happens to the volume's tasks if its node is lost. */
   onLoss: 'wait' | 'restore' | 'empty';
-  /** Without its commands, which may hold a password. */
+  /** The backup policy, without its commands, which may contain a password. */
   policy: (Pick<BackupPolicy, 'target' | 'method' | 'schedule'> & { keep: string; nextAt: string }) | null;
   lastBackupBytes: number;
-  /** The last backup, if it is too small to count. */
+  /** Set if the last backup is too small to count as good. */
   suspectBackup: { at: string; bytes: number } | null;
   checkedAt: string;
   testedAt: string;
   hasFailedTest: boolean;
-  /** Null: it has no schedule for tests of its restore. */
+  /** The schedule of restore tests. Null if there is none. */
   tests: { schedule: string; nextAt: string } | null;
-  /** Null: its method keeps no log. `span` is null until the log has a base backup. */
+  /** The state of WAL archiving. Null if the backup method has none. `span` is null until there is a base backup. */
   log: { span: Span | null; receivedUntil: string } | null;
-  /** Null: it has no `x-standby`. */
+  /** Null if the volume has no `x-standby`. */
   standby: Standby | null;
   /** The operations that have ended, the newest first. */
   history: Operation[];
 }
 
 export interface Standby {
-  /** Null: there is none at present. */
+  /** The standby's node. Null if there is currently no standby. */
   place: Place | null;
   state: string;
-  /** "": not known. */
+  /** "" if unknown. */
   lag: string;
   failovers: number;
   switchovers: number;
@@ -84,13 +88,13 @@ export interface Backup {
   kind: string;
   bytes: number;
   node: string;
-  /** It was empty or had shrunk, so it does not count. */
+  /** Whether the backup was empty or had shrunk, and so does not count as good. */
   suspect: boolean;
 }
 
 export interface VolumeCalls {
   volumes: Call<Nothing, VolumeSummary[]>;
   volume: Call<{ name: string }, VolumeDetail>;
-  /** Slow, since a node reads the repository. The newest first. */
+  /** Slow, since a node must read the backup repository. Returns the newest backup first. */
   'volume.backups': Call<{ id: string }, { backups: Backup[]; spans: Span[]; errors: string[] }>;
 }

@@ -1,3 +1,4 @@
+/** Handles the web UI's calls for alert channels and alert rules. */
 import { formatSpan } from '../../lib/format.js';
 import { naturalOrder } from '../../lib/human.js';
 import { describeRules } from '../../model/health/catalog.js';
@@ -8,7 +9,10 @@ import type { AlertCalls, AlertChannelSummary } from '../protocol/alerts.js';
 import type { Context } from './context.js';
 import { live, nothing, type Rows } from './row.js';
 
-/** The mirror does not see channels and settings change, so only the time asks again. */
+/**
+ * A fixed polling interval, since the server's cached cluster state (the mirror) contains neither channels nor
+ * settings.
+ */
 const PACE = { least: 1_000, most: 1_000 };
 
 export async function listChannels({ cluster, call }: Context): Promise<AlertChannelSummary[]> {

@@ -1,4 +1,4 @@
-/** What the page needs from the program that serves it. */
+/** What the web UI's server needs from the program that runs it, which is `swarm ui` or `swarmd`. */
 import type { EngineClient } from '../../engine/client.js';
 import type { Clock } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
@@ -7,7 +7,7 @@ import type { ClusterApi } from '../../model/cluster-api.js';
 import type { DeployMethod } from '../../stackfiles/deploy/context.js';
 import type { LocalSignIns } from './access/local-sign-ins.js';
 
-/** The methods of `ClusterApi` that the page calls. None of them returns a key or the data of a secret. */
+/** The methods of `ClusterApi` that the web UI calls. None of them returns a key or the data of a secret. */
 export type PageMethod =
   | DeployMethod
   | 'getHealth'
@@ -39,11 +39,11 @@ export type PageMethod =
   | `${'set' | 'end'}Silence`;
 
 export interface Backend {
-  /** A manager in this process, or a client of one. It must pass on `Call.author`. */
+  /** A manager in this process, or a client of a manager. It must forward the `author` of each call. */
   cluster: Pick<ClusterApi, PageMethod>;
   /**
-   * The Docker API of this host's swarmd, at `dockerSocketOf(controlSocket)`. It allows everything, so it gets only the
-   * server's own fixed requests, and never one that a tab has written.
+   * The Docker API of this host's swarmd, at `dockerSocketOf(controlSocket)`. That API allows everything, so send it
+   * only the server's own fixed requests, and never a request that a browser has written.
    */
   docker: Pick<EngineClient, 'addr' | 'get' | 'post' | 'stream' | 'upgrade'>;
   /** Only `swarm ui` has sign-ins of its own. */

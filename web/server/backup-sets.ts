@@ -1,4 +1,6 @@
-/** What `swarm stack backups` shows. */
+/**
+ * Handles the web UI's calls for backup sets (backups of whole stacks). They return what `swarm stack backups` shows.
+ */
 import * as v from 'valibot';
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { naturalOrder } from '../../lib/human.js';

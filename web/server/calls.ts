@@ -1,4 +1,7 @@
-/** The table of all that a tab can ask for. A call without a row is refused, and each row names the role that it needs. */
+/**
+ * The handlers of all calls that a browser tab can make. A call without a handler is refused, and each handler names
+ * the role that it requires.
+ */
 import type { Calls } from '../protocol/calls.js';
 import { actionRows } from './actions/rows.js';
 import { alertRows } from './alerts.js';

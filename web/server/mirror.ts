@@ -1,4 +1,7 @@
-/** A copy of the manager's nodes, networks, services and tasks, which all tabs share. It is kept by one watch. */
+/**
+ * The mirror: a cached copy of the manager's nodes, networks, services and tasks, which all browser tabs share. A
+ * single watch keeps it up to date.
+ */
 import { Backoff } from '../../lib/backoff.js';
 import { sleep, type Cancel } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
@@ -61,11 +64,11 @@ export class State {
   serviceNamed(name: string): Service {
     return named('service', this.services, name, ({ spec }) => spec.name);
   }
-  /** Also takes an id, since two nodes may have the same name. Throws NOT_FOUND. */
+  /** Also accepts an id, since two nodes may have the same name. Throws NOT_FOUND. */
   nodeNamed(name: string): Node {
     return this.nodes.get(name) ?? named('node', this.nodes, name, nodeName);
   }
-  /** Returns "" for no node. */
+  /** Returns the id itself if the node is unknown, and so "" for "". */
   nameOfNode(id: string): string {
     const node = this.nodes.get(id);
     return node ? nodeName(node) : id;
@@ -91,22 +94,21 @@ function named<T>(kind: string, table: ReadonlyMap<string, T>, ref: string, name
   throw swarmError('NOT_FOUND', { kind, ref }, { suggestion: nameSuggestion(ref, [...table.values()].map(nameOf)) });
 }
 
-/** Without an event, all of the state is new. */
+/** Called without an event when the whole state has been replaced. */
 export type Listener = (event?: WatchEvent) => void;
 
-/** The own copy of the manager is enough, so that the page has something to show while there is no majority. */
+/** Reads the manager's own copy of the store, so that the web UI has something to show while there is no quorum. */
 const REQUEST = { service_ids: [], nodes: true, kinds: ['node', 'network', 'service', 'task'], own_copy: true };
 
 export class Mirror {
-  /** Empty until it is loaded. While the watch is broken, it stays as it was. */
+  /** Empty until it is loaded. While the watch is broken, the last state is kept. */
   state = new State();
-  /** Grows with every change. */
   changes = 0;
   #isLoaded = false;
   #failure: Error | undefined;
   readonly #listeners = new Set<Listener>();
 
-  /** Why there is no watch at present. */
+  /** The error that broke the watch, until a new watch has synced. */
   get failure(): Error | undefined {
     return this.#failure;
   }
@@ -114,7 +116,7 @@ export class Mirror {
     return this.#isLoaded;
   }
 
-  /** Follows the manager until `signal` is aborted. Then it rejects. */
+  /** Watches the manager, and reconnects with backoff. Rejects when `signal` is aborted. */
   async run({ cluster, clock, random }: Backend, signal: AbortSignal): Promise<never> {
     const backoff = new Backoff({ first: 100, most: 2_000, random });
     for (;;) {

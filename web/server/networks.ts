@@ -1,4 +1,7 @@
-/** What `swarm network ls` and `swarm network inspect` show, without labels and the options of the driver. */
+/**
+ * Handles the web UI's network calls. They return what `swarm network ls` and `swarm network inspect` show, without
+ * labels and driver options.
+ */
 import * as v from 'valibot';
 import { hasCode } from '../../lib/errors.js';
 import { naturalOrder } from '../../lib/human.js';
@@ -57,7 +60,7 @@ function summaryOf(network: Network, state: State): NetworkSummary {
   };
 }
 
-/** Asks for one network after the other, so that the manager does other work in between. */
+/** Requests one network at a time, so that the manager can do other work in between. */
 async function countAddresses(context: Context): Promise<(Addresses & { id: string })[]> {
   const counts = [];
   for (const { id } of await listNetworks(context)) {

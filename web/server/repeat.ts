@@ -1,18 +1,19 @@
+/** Reruns work whenever the mirror (the server's cached copy of the cluster state) changes, with a limited rate. */
 import { sleep, type Cancel, type Clock, type Millis } from '../../lib/clock.js';
 import type { Mirror } from './mirror.js';
 
 export interface Pace {
-  /** The least time between two answers. */
+  /** The minimum time between two runs. */
   least: Millis;
-  /** The answer is computed this often even if the mirror has not changed, since the mirror does not have everything. */
+  /** The work runs this often even if the mirror has not changed, since the mirror does not contain all data. */
   most: Millis;
 }
 
-/** The pause is this many times as long as the work took, so that it cannot keep a manager busy. */
+/** The delay after a run is this many times the run's duration, so that slow work cannot keep a manager busy. */
 const REST_FACTOR = 4;
 const REST_MAX: Millis = 2_000;
 
-/** Does `work` now and after changes of the mirror, until it throws or `signal` is aborted. Then it rejects. */
+/** Runs `work` now, and again after each change of the mirror. Rejects when `work` throws or `signal` is aborted. */
 export async function repeat(
   { mirror, clock }: { mirror: Mirror; clock: Clock },
   signal: AbortSignal,

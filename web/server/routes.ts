@@ -1,4 +1,4 @@
-/** What `swarm route ls` shows. */
+/** Handles the web UI's call for HTTP routes and proxies. It returns what `swarm route ls` shows. */
 import * as v from 'valibot';
 import type { RouteState } from '../../model/cluster-api.js';
 import { routeKey, routeUrl, servedRoutes } from '../../model/route/hosts.js';
@@ -12,7 +12,10 @@ import type { Context } from './context.js';
 import type { Pace } from './repeat.js';
 import { live, name, type Rows } from './row.js';
 
-/** The mirror has no certificates, so it does not tell when one has come. */
+/**
+ * Polls, since the server's cached cluster state (the mirror) has no certificates, and so does not change when one is
+ * issued.
+ */
 const PACE: Pace = { least: 1_000, most: 3_000 };
 
 export const routeRows: Rows<RouteCalls> = {
@@ -20,7 +23,7 @@ export const routeRows: Rows<RouteCalls> = {
 };
 
 async function routesOf({ service }: { service: string }, { cluster, call, mirror }: Context): Promise<Routes> {
-  // Without routes there is nothing to ask, which also holds for managers that are too old to know the call.
+  // Skip the request if no service has a route. This also covers managers that are too old to know the call.
   if (![...mirror.state.services.values()].some((service) => servedRoutes(service).length > 0))
     return { routes: [], proxies: [] };
   const list = await cluster.listRoutes({}, call);

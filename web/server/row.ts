@@ -1,4 +1,7 @@
-/** The kinds of row in the table of calls. */
+/**
+ * Defines the handlers for the calls that a browser tab makes over its WebSocket, and helpers for the two common kinds:
+ * queries with one response, and live queries.
+ */
 import * as v from 'valibot';
 import { swarmError } from '../../lib/errors.js';
 import type { Sink } from '../../model/cluster-api.js';
@@ -14,15 +17,15 @@ export interface Channel<Item, Input = never> extends Sink<Item> {
 }
 
 export interface Row<Request, Item, Input = never> {
-  /** The least role that may make the call. */
+  /** The lowest role that may make the call. */
   role: Role;
   request: Shape<Request>;
   input?: Shape<Input>;
-  /** The call ends when this settles. It must settle soon after `context.call.signal` is aborted. */
+  /** The call ends when the returned promise settles. It must settle soon after `context.call.signal` is aborted. */
   serve(request: Request, context: Context, channel: Channel<Item, Input>): Promise<void>;
 }
 
-/** A row for each of these calls. */
+/** A handler for each of these calls. */
 export type Rows<Calls> = {
   [Name in keyof Calls]: Calls[Name] extends Call<infer Request, infer Item, infer Input>
     ? Row<Request, Item, Input>
@@ -33,7 +36,7 @@ export const nothing: Shape<Nothing> = v.object({});
 /** The name or id of an object. */
 export const name: Shape<string> = v.pipe(v.string(), v.nonEmpty(), v.maxLength(512));
 
-/** Returns `value` if it has this shape. Throws PAGE_REQUEST_INVALID. */
+/** Validates `value` against the schema, and returns the parsed value. Throws PAGE_REQUEST_INVALID. */
 export function checked<T>(shape: Shape<T>, value: unknown): T {
   const result = v.safeParse(shape, value, { abortEarly: true });
   if (result.success) return result.output;
@@ -43,7 +46,7 @@ export function checked<T>(shape: Shape<T>, value: unknown): T {
 
 type Answer<Request, Item> = (request: Request, context: Context) => Item | Promise<Item>;
 
-/** A call with one answer. */
+/** Defines a call with a single response. */
 export function query<Request, Item>(
   role: Role,
   request: Shape<Request>,
@@ -54,7 +57,10 @@ export function query<Request, Item>(
 
 const USUAL_PACE: Pace = { least: 200, most: 3_000 };
 
-/** A call that is answered at once, and again whenever the answer has changed. */
+/**
+ * Defines a call that responds immediately, and again whenever the result changes. The result is recomputed when the
+ * server's cached cluster state (`context.mirror`) changes, within the bounds of `interval`.
+ */
 export function live<Request, Item>(
   role: Role,
   request: Shape<Request>,
@@ -74,6 +80,6 @@ export function live<Request, Item>(
   return { role, request, serve };
 }
 
-/** Resolves when the reader has caught up, or has gone. */
+/** Resolves when the reader has caught up, or has disconnected. */
 export const drained = (sink: Pick<Sink<never>, 'onDrain'>): Promise<void> =>
   new Promise((resolve) => sink.onDrain(resolve));

@@ -1,4 +1,7 @@
 import { join } from 'node:path';
 
-/** Where the built page is. In the bundle, this file is as deep as it is in dist/web. */
+/**
+ * The folder with the web UI's built files. The relative path also works in the bundle, where this file is at the same
+ * depth as in dist/web.
+ */
 export const STATIC_FOLDER = join(import.meta.dirname, '../static');

@@ -1,4 +1,7 @@
-/** The calls of one tab, over its WebSocket. */
+/**
+ * The WebSocket connection of one browser tab. It validates the tab's messages, checks the user's role, and dispatches
+ * each call to its handler.
+ */
 import * as v from 'valibot';
 import type { WebSocket } from 'ws';
 import type { Cancel } from '../../lib/clock.js';
@@ -17,11 +20,13 @@ const TAB_MESSAGE = v.variant('type', [
   v.object({ type: v.literal('cancel'), id }),
 ]);
 
-/** A tab is behind while more than this waits in its socket. */
+/** Backpressure applies while the socket has more than this many unsent bytes. */
 const UNSENT_BYTES_MAX = 256 * 1024;
-/** A tab that answers none of this many pings has gone without a word, as when a laptop is closed. */
+/**
+ * A tab that misses this many pings in a row has vanished without closing the socket, as when a laptop's lid is closed.
+ */
 const PINGS_MAX = 30;
-/** RFC 6455, 7.4.1. */
+/** The WebSocket close code from RFC 6455, section 7.4.1. */
 const POLICY_VIOLATION = 1008;
 
 export type AnyRow = Row<unknown, unknown, unknown>;
@@ -89,7 +94,8 @@ export class Tab {
     try {
       const row = this.#allowedRow(name);
       const { user } = this.#context;
-      // Views hide values themselves, after they have compared them: so they can tell which hidden one has changed.
+      // Read-only handlers call the manager with full rights, and hide values themselves after comparing them. That way
+      // they can show which hidden value has changed.
       const caller: Caller = row.role === 'view' ? { kind: 'local' } : { kind: 'user', holder: user };
       const call = { caller, signal, author: user.name };
       await row.serve(
@@ -126,7 +132,7 @@ export class Tab {
     return this.#failureOf(name, swarmError('INTERNAL', { detail: messageOf(error) }));
   }
 
-  /** Returns false if the tab is behind. */
+  /** Returns false under backpressure. */
   #send(message: ServerMessage): boolean {
     this.#socket.send(JSON.stringify(message), () => {
       if (!this.#isBehind) this.#drain();

@@ -1,4 +1,7 @@
-/** All open tabs, and the copy of the state that they share. Without a tab, the page costs the manager nothing. */
+/**
+ * Tracks all open browser tabs, and the cached cluster state that they share: the mirror, and the summary (`picture`)
+ * that is derived from it. While no tab is open, the web UI puts no load on the manager.
+ */
 import type { WebSocket } from 'ws';
 import type { Cancel, Millis } from '../../lib/clock.js';
 import type { Holder } from '../../proto/rpc/caller.js';
@@ -9,7 +12,7 @@ import { Mirror } from './mirror.js';
 import { Picture } from './picture/picture.js';
 import { Tab, type AnyRow } from './tab.js';
 
-/** The copy is kept for this long after the last tab, which may only be loading again. */
+/** The cache is kept for this long after the last tab has closed, since that tab may only be reloading. */
 const LINGER: Millis = 30_000;
 
 const ROWS: ReadonlyMap<string, AnyRow> = new Map(Object.entries(rows));

@@ -1,4 +1,7 @@
-/** What `swarm volume ls`, `inspect` and `backups` show of the managers' records. No address of a target is sent. */
+/**
+ * Handles the web UI's volume calls. They return what `swarm volume ls`, `inspect` and `backups` show from the
+ * managers' records. The address of a backup target is never sent.
+ */
 import * as v from 'valibot';
 import { rfc3339 } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
@@ -23,7 +26,10 @@ import { asUser, type Context } from './context.js';
 import type { State } from './mirror.js';
 import { live, name, nothing, query, type Rows } from './row.js';
 
-/** The mirror has no volumes, so it does not tell when an operation has made progress. */
+/**
+ * Polls often, since the server's cached cluster state (the mirror) has no volumes, and so does not change when an
+ * operation makes progress.
+ */
 export const OPERATION_PACE = { least: 500, most: 1_000 };
 
 export const volumeRows: Rows<VolumeCalls> = {
@@ -52,7 +58,7 @@ export const volumeRows: Rows<VolumeCalls> = {
   }),
 };
 
-/** Goes through the tasks once for all volumes. */
+/** Returns functions that summarize volumes. The tasks are indexed once for all volumes. */
 function summarizer(all: readonly Volume[], state: State) {
   const named = groupBy(all, (volume) => volume.name);
   const volumes = { byName: (wanted: string) => named.get(wanted) ?? [] };
@@ -60,7 +66,7 @@ function summarizer(all: readonly Volume[], state: State) {
     .filter((task) => isWanted(task) && !isTerminal(task.status.state))
     .flatMap((task) => volumesUsedBy(task, { volumes }).map(({ id }) => ({ id, task })));
   const usesById = groupBy(uses, ({ id }) => id);
-  // A record also remembers services that were removed.
+  // A volume's record also lists services that were removed, so those are filtered out.
   const existing = new Set([...state.services.values()].map(({ spec }) => spec.name));
   const tasksOf = ({ id }: Volume): Task[] => (usesById.get(id) ?? []).map(({ task }) => task);
   const summaryOf = (volume: Volume): VolumeSummary => {
@@ -113,7 +119,7 @@ function operationOf(operation: VolumeOperation): Operation {
 export const shareOf = ({ progress }: Pick<VolumeOperation, 'progress'>): Operation['share'] =>
   progress && progress.total_bytes > 0 ? progress.bytes / progress.total_bytes : null;
 
-/** The page shows seconds, and `--at` must take the first one. */
+/** Rounds the start up, since the web UI shows whole seconds, and `--at` must accept the first time shown. */
 const shownSpan = ({ from, until }: Span): Span => ({ from: nextSecond(from), until });
 
 export const timeOf = (time: number): string => (Number.isFinite(time) ? rfc3339(time) : '');
@@ -122,7 +128,7 @@ async function detailOf(ref: string, context: Context): Promise<VolumeDetail> {
   const { cluster, clock, mirror } = context;
   const call = asUser(context);
   const [{ volumes }, swarm] = await Promise.all([cluster.listVolumes({}, call), cluster.getCluster({}, call)]);
-  // An id comes first: as a name, it may stand for another record.
+  // Try `ref` as an id first, since as a name it may resolve to another record.
   const volume = volumes.find(({ id }) => id === ref) ?? (await cluster.getVolume({ ref }, call));
   const { state } = mirror;
   const { summaryOf, tasksOf } = summarizer(volumes, state);

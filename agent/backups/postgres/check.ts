@@ -6,10 +6,13 @@ import type { Restoring } from '../restorer.js';
 import { SERVER } from './recover-scripts.js';
 import { runScript, type Place } from './run-script.js';
 
-/** Settings for a server beside the one that serves, which may have most of the node's memory. */
+/** Settings for a test server that runs beside the production server, which may use most of the node's memory. */
 export const MODEST = ['-c', 'shared_buffers=128MB', '-c', 'huge_pages=off'];
 
-/** Prints the superuser and the database, as the official image chooses them. Only its first user may read the files. */
+/**
+ * Prints the superuser and the database name, as the official image chooses them. The files that contain them may be
+ * readable only by the container's initial user.
+ */
 const NAMES = `
 user=\${POSTGRES_USER:-$(cat "\${POSTGRES_USER_FILE:-/dev/null}")}
 database=\${POSTGRES_DB:-$(cat "\${POSTGRES_DB_FILE:-/dev/null}")}
@@ -23,9 +26,9 @@ SELECT format('SELECT count(*) FROM ONLY %s', oid::regclass) FROM pg_class
 const LIBRARIES = `SELECT DISTINCT probin FROM pg_proc WHERE oid >= 16384 AND probin <> ''`;
 
 /**
- * Restarts the server with each library of an extension that refuses to load later, such as VectorChord. The service
- * may preload it by its command, or by a file outside the data. A library that fails then too is left out: the test
- * fails if a table needs it.
+ * Restarts the server to preload each extension library that cannot be loaded later, such as VectorChord. The service
+ * may preload such a library through its command, or through a file outside the data. A library that also fails to
+ * preload is skipped, and the test fails if a table needs it.
  */
 const PRELOAD = `
 preloaded=$(sql -c 'SHOW shared_preload_libraries')
@@ -39,8 +42,9 @@ while IFS= read -r library <&3; do
 done 3<test.libraries >&2`;
 
 /**
- * Takes the superuser, its database and the query. Prints the numbers of tables and rows, and the query's first row, or
- * "failed" and its error. No client but this one can reach the server, and its folder is discarded.
+ * Arguments: the superuser, its database and the query. Prints the numbers of tables and rows, then the query's first
+ * row, or "failed" and its error. Trust authentication is safe here: no other client can reach the server, and its data
+ * folder is discarded.
  */
 const CHECK = `${SERVER}
 export PGUSER="$1" PGHOST=127.0.0.1 PGHOSTADDR=127.0.0.1 PGPORT=5432 PGSSLMODE=disable PGDATABASE=template1
@@ -63,7 +67,10 @@ else echo failed; tail -n 1 test.error | head -c 500
 fi
 stop >&2`;
 
-/** Returns what was found. Throws RESTORE_TEST_QUERY, and BACKUP_NOT_LOADED if the server or a table fails. */
+/**
+ * Returns a summary of the test for users. Throws RESTORE_TEST_QUERY, or BACKUP_NOT_LOADED if the server does not start
+ * or a table cannot be read.
+ */
 export async function checkDatabase(restoring: Restoring, database: Place, query: string): Promise<string> {
   const { containerId } = database;
   const [user = '', name = ''] = (await runScript(restoring, { containerId, folder: '/' }, { script: NAMES })).split(
@@ -73,7 +80,10 @@ export async function checkDatabase(restoring: Restoring, database: Place, query
   return parseCheckOutput(output, restoring.deps.findRedactor(containerId));
 }
 
-/** `output`: that of CHECK. The query's values are in no message, since the role `view` reads those. */
+/**
+ * Parses the output of the CHECK script. No message contains the query's values, since users with the role `view` can
+ * read these messages.
+ */
 export function parseCheckOutput(output: string, redact = keepText): string {
   const [counts = '', outcome = '', line = ''] = output.split('\n');
   const [tables = 0, rows = 0] = counts.split(' ').map(Number);

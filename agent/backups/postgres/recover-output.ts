@@ -1,10 +1,13 @@
-/** Reads what the scripts of a recovery print. Pure. */
+/** Parses the output of the scripts that recover a PostgreSQL database from a base backup and its WAL. Pure. */
 import { parseTime, rfc3339 } from '../../../lib/clock.js';
 
-/** A segment's name has the timeline, and its position in two numbers. The first counts in steps of 4 GiB. */
+/**
+ * The name of a WAL segment consists of the timeline, and the position as two numbers. The first number counts in steps
+ * of 4 GiB.
+ */
 const SEGMENT = /^[0-9A-F]{24}$/;
 
-/** Returns the first segment that is missing between others, or "". `size`: that of a segment. */
+/** Returns the first segment that is missing between other segments, or "". */
 export function missingSegment(files: readonly string[], size: number): string {
   const segments = files.filter((name) => SEGMENT.test(name)).sort();
   const expected = segments.slice(0, -1).map((name) => nextSegment(name, size));
@@ -17,19 +20,22 @@ function nextSegment(name: string, size: number): string {
   return name.slice(0, 8) + (low * size < 2 ** 32 ? hex(high) + hex(low) : hex(high + 1) + hex(0));
 }
 
-/** Returns a time as pg_waldump prints it in UTC, so that texts can be compared. It is the end of that millisecond. */
+/**
+ * Formats a time as pg_waldump prints it in UTC, so that times can be compared as strings. Rounds up to the end of the
+ * millisecond.
+ */
 export const logTime = (time: string): string => rfc3339(parseTime(time)).replace('T', ' ').replace('Z', '999');
 
-/** Where a replay ends. Without settings, it ends with the log. */
+/** Where a WAL replay stops. If `settings` is empty, the replay runs to the end of the WAL. */
 export interface Stop {
   settings: string[];
-  /** RFC 3339, or "". */
+  /** The time of the last commit to replay, in RFC 3339, or "". */
   lastCommit: string;
-  /** Of that commit, or "". */
+  /** The WAL position (LSN) of the last commit to replay, or "". */
   position: string;
 }
 
-/** `output`: that of FIND_STOP. */
+/** Parses the output of the FIND_STOP script: "LSN DAY TIME", "immediate", or nothing. */
 export function stopIn(output: string): Stop {
   const [position = '', day, time] = output.trim().split(' ');
   if (position === '') return { settings: [], lastCommit: '', position };
@@ -41,17 +47,17 @@ export function stopIn(output: string): Stop {
   };
 }
 
-/** Returns the position of a record as pg_waldump prints it, or "". */
+/** Returns the LSN from a record as pg_waldump prints it, or "". */
 export const positionIn = (record: string): string => /lsn: ([\dA-F]+\/[\dA-F]+)/.exec(record)?.[1] ?? '';
 
-/** Returns the time in RFC 3339, if this line of the server's log says how far it has replayed. */
+/** Returns the time of the last replayed commit in RFC 3339, if this line of the server's log reports it. */
 export function lastCommitIn(line: string): string | undefined {
   const [, day, time] = /^LOG: +last completed transaction was at log time (\S+) ([\d:.]+)\+00/.exec(line) ?? [];
   return day && rfc3339(parseTime(`${day}T${time}Z`));
 }
 
-/** Whether this line of the server's log says why it ends. */
+/** Whether this line of the server's log says why the server exits. */
 export const isFatal = (line: string): boolean => /^(FATAL|PANIC):/.test(line);
 
-/** `text`: "postgres (PostgreSQL) 15.4 (Debian 15.4-1)". */
+/** `text` looks like "postgres (PostgreSQL) 15.4 (Debian 15.4-1)". */
 export const majorVersionIn = (text: string): string => /\) (\d+)/.exec(text)?.[1] ?? text;

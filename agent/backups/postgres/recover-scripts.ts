@@ -1,8 +1,14 @@
-/** The scripts of a recovery, for any `sh` with GNU's tools or with BusyBox. Each runs in the folder of the data. */
+/**
+ * Shell scripts that recover a PostgreSQL database from a base backup and its archived WAL. They work with any `sh`,
+ * and with GNU tools or BusyBox. Each script runs in the database's data folder.
+ */
 import { CLEAR_RECOVERY } from '../../../model/volume/methods/postgres.js';
 import { STANDBY_ROLE } from '../../../model/volume/standby.js';
 
-/** Takes a base backup as its input, and prints the owner of the data. The server demands that mode of its folder. */
+/**
+ * Unpacks the base backup on standard input, and prints the owner of the data. The server requires mode 700 for its
+ * folder.
+ */
 export const UNPACK = `
 tar -x --numeric-owner && cat >/dev/null
 owner=$(stat -c %u:%g PG_VERSION)
@@ -11,14 +17,15 @@ echo "$owner"`;
 
 const SEGMENTS = `grep -E '^[0-9A-F]{24}$'`;
 
-/** Takes a part of the archive as its input. */
+/** Unpacks a part of the WAL archive (a tar file of segments) from standard input. */
 export const UNPACK_PART = `
 mkdir -p pg_wal/archived
 tar -x -C pg_wal/archived && cat >/dev/null`;
 
 /**
- * Adds the archived segments that follow the base backup's own. Those are complete, and surely of its history. The open
- * segment counts unless it is empty or exists whole. Prints their size, and all names.
+ * Moves into pg_wal the archived segments that come after the base backup's own segments. The base backup's segments
+ * take precedence, since they are complete and certainly belong to its history. A `.partial` segment is used unless it
+ * is empty or the complete segment exists. Prints the segment size, and then all file names.
  */
 export const JOIN_WAL = `
 cd pg_wal
@@ -33,8 +40,8 @@ stat -c %s "$own"
 ls`;
 
 /**
- * Prints the last record of the last segment that has any. It reads that segment by itself, and so also finds what lies
- * behind a break, which the server takes for the end of the WAL.
+ * Prints the last record of the last segment that has records. The script reads that segment on its own, so it also
+ * finds records after a break in the WAL, which the server would mistake for the end.
  */
 export const LAST_RECORD = `
 for segment in $(ls -r pg_wal | ${SEGMENTS}); do
@@ -42,11 +49,11 @@ for segment in $(ls -r pg_wal | ${SEGMENTS}); do
 done || :`;
 
 /**
- * Prints the position and the time of the last commit up to the moment $1, or "immediate" if the base backup has that
- * one already. Prints nothing if no commit is later.
+ * Prints the position and the time of the last commit up to the time $1, or "immediate" if the base backup already
+ * contains that commit. Prints nothing if no commit is later than $1.
  *
- * The server's own recovery_target_time fails if no commit follows. It also replays all up to that commit, and so
- * would repeat a DROP DATABASE, which removes its files first.
+ * The server's own recovery_target_time fails if no commit follows. It also replays everything up to the following
+ * commit, and so would repeat a DROP DATABASE, which removes its files before it commits.
  */
 export const FIND_STOP = `
 field() { sed -n "s|.*\\"$1\\": \\"*\\([0-9A-F/]*\\).*|\\1|p" backup_manifest; }
@@ -61,8 +68,9 @@ pg_waldump --path pg_wal --timeline "$timeline" --start "$start" --rmgr Transact
   }'`;
 
 /**
- * Defines `start`, which runs the server in the background with these settings and its arguments, and returns when it
- * takes connections, and `stop`. The settings override whatever needs the service's files, network or command line.
+ * Defines the shell functions `start` and `stop`. `start` runs the server in the background with the settings below and
+ * its own arguments, and returns when the server accepts connections. The settings override everything that depends on
+ * the service's files, network or command line.
  */
 export const SERVER = `
 recorded() { pg_controldata . | sed -n "s/^$1 setting: *//p"; }
@@ -82,8 +90,8 @@ start() {
 stop() { kill -INT $server && wait $server; }`;
 
 /**
- * Replays pg_wal, with its arguments as further settings, and leaves a database that was promoted and shut down. Prints
- * the position at which the replay has ended, which is where the new timeline begins.
+ * Replays pg_wal, and leaves a database that is promoted and shut down. The arguments are further server settings.
+ * Prints the position at which the replay ended, which is where the new timeline begins.
  */
 export const RECOVER = `${SERVER}
 rm -f backup_manifest standby.signal

@@ -1,6 +1,7 @@
 /**
- * Turns a base backup of PostgreSQL and its WAL into a database that was promoted and shut down. A sandbox
- * puts the files in place, since it is root. The server of the service's image replays them, as their owner.
+ * Turns a PostgreSQL base backup and its WAL into a database that is promoted and shut down, in a staging volume. A
+ * sandbox container unpacks the files, since it runs as root. Then the server from the service's image replays the WAL
+ * as the owner of the files, in a loader (an isolated copy of the service's container).
  */
 import { posix } from 'node:path';
 import { must } from '../../../lib/assert.js';
@@ -22,7 +23,9 @@ import { lastCommitIn, logTime, majorVersionIn, missingSegment, positionIn, stop
 import { FIND_STOP, JOIN_WAL, LAST_RECORD, RECOVER, UNPACK, UNPACK_PART } from './recover-scripts.js';
 import { runScript, type Place } from './run-script.js';
 
-/** Whether the replay has come far enough is for the leader to judge. Throws BACKUP_NOT_LOADED, and restic's errors. */
+/**
+ * The leader, not this node, decides whether the replay got far enough. Throws BACKUP_NOT_LOADED, and restic's errors.
+ */
 export const recoverDatabase: Restorer = (restoring) =>
   withLoader(restoring, { isIdle: true }, async (loader) => {
     const base = must(restoring.backup.base, 'its base backup');
@@ -35,7 +38,10 @@ export const recoverDatabase: Restorer = (restoring) =>
     return test ? { replayed, checked: await checkDatabase(restoring, database, test.query) } : { replayed };
   });
 
-/** Returns where the service looks for its data, and that path in the volume. Checks that its image can read them. */
+/**
+ * Returns the service's data folder, and the path of that folder in the volume. Also checks that the service's image
+ * has the same major version as the backup.
+ */
 async function findFolder(
   restoring: Restoring,
   { containerId, config, task, volumes }: RunningLoader,
@@ -57,7 +63,10 @@ async function findFolder(
   return { folder, path };
 }
 
-/** Returns the owner of the files, and the first segment that is missing between others, or "". */
+/**
+ * Unpacks the base backup and the WAL. Returns the owner of the files, and as `hole` the first segment that is missing
+ * between other segments, or "".
+ */
 async function unpack(restoring: Restoring, sandbox: Sandbox, path: string): Promise<{ user: string; hole: string }> {
   const { restic, request } = restoring;
   const staged = { containerId: sandbox.id, folder: posix.join(STAGED, path) };
@@ -85,7 +94,7 @@ async function replay(restoring: Restoring, database: Place, hole: string): Prom
   const args = [...stop.settings, ...(restoring.request.test ? MODEST : [])];
   const reached = (await runScript(restoring, database, { script: RECOVER, args, onError })).trim();
   if (!isPosition(reached)) throw notLoaded('PostgreSQL has not recorded where its recovery has ended');
-  // The server does not count the commit at which it stops.
+  // The server does not log the commit at which it stops as completed.
   const lastCommit = (offsetOf(reached) > offsetOf(stop.position) && stop.lastCommit) || logged;
   if (at && parseTime(lastCommit) > parseTime(at)) throw notLoaded(`pg_waldump has not found ${at} in its WAL`);
   return { lastCommit, missing, end: { reached, lastRecord, isPastMoment } };

@@ -1,10 +1,10 @@
-/** Runs a script in the folder of a database that is restored. */
+/** Runs a shell script in the data folder of a database that is being restored. */
 import { text } from 'node:stream/consumers';
 import { execute, type Exec } from '../../exec/exec.js';
 import { notLoaded, type Restoring } from '../restorer.js';
 import { isFatal } from './recover-output.js';
 
-/** The folder of the data, as one container sees it. */
+/** The container, the user and the data folder in which a script runs. */
 export interface Place extends Pick<Exec, 'containerId' | 'user'> {
   folder: string;
 }
@@ -14,7 +14,7 @@ interface Script extends Pick<Exec, 'input' | 'onError'> {
   args?: string[];
 }
 
-/** Returns the output. Throws BACKUP_NOT_LOADED, with the server's reason if it has given one. */
+/** Returns the script's output. Throws BACKUP_NOT_LOADED, with the server's reason if it has logged one. */
 export function runScript(
   { deps, context }: Restoring,
   { folder, ...place }: Place,

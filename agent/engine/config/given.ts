@@ -1,4 +1,4 @@
-/** Leaves out "", 0, false, [] and {}. The engine uses its own defaults for them. */
+/** Returns the options without those that are "", 0, false, [] or {}. The engine uses its own defaults for them. */
 export function given<T extends object>(options: T): Partial<T> {
   const says = (value: unknown): boolean => {
     if (Array.isArray(value)) return value.length > 0;

@@ -1,10 +1,13 @@
-/** How a container is isolated from its host: namespaces, capabilities, devices, security modules, names of hosts. */
+/**
+ * Builds the options that isolate a container from its host: namespaces, capabilities, devices, security modules and
+ * /etc/hosts entries.
+ */
 import type Docker from 'dockerode';
 import { readHostEntry } from '../../../model/service/host-entry.js';
 import type { ContainerSpec } from '../../../proto/types.js';
 import { given } from './given.js';
 
-/** Options that dockerode's types lack. */
+/** A part of HostConfig, with two options that dockerode's types lack. */
 export type IsolationOptions = Pick<
   Docker.HostConfig,
   | 'Privileged'
@@ -52,7 +55,7 @@ export function isolation(spec: ContainerSpec): IsolationOptions {
   };
 }
 
-/** Converts an entry to the engine's "name:IP", one for each name. */
+/** Converts a hosts entry to the engine's "name:IP" form, with one item for each name. */
 function extraHosts(entry: string): string[] {
   const { ip, names } = readHostEntry(entry);
   return names.map((name) => `${name}:${ip}`);

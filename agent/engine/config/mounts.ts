@@ -1,4 +1,7 @@
-/** The files that a container sees: from the host, from volumes and in memory. */
+/**
+ * Converts a task's mounts to the engine's options: bind mounts, volumes and tmpfs. The "legacy" form of a bind is the
+ * string "source:target:options" in `Binds`.
+ */
 import type Docker from 'dockerode';
 import { planSockets, type SocketPlan } from '../../../engine/docker-socket.js';
 import { makeMount } from '../../../proto/blank.js';
@@ -12,7 +15,7 @@ export interface FileMount {
   target: string;
 }
 
-/** Unlike dockerode's types, this includes newer options, and all are optional, since the engine has defaults. */
+/** Unlike dockerode's type, this type includes newer options. They are optional, since the engine has defaults. */
 interface MountBody {
   Type: string;
   Source?: string;
@@ -36,14 +39,17 @@ interface MountBody {
 }
 
 /**
- * Before API 1.42, engines create a missing host folder only for binds in the older form. That form separates its parts
- * with colons, and has no option for non-recursive binds.
+ * Before API 1.42, engines create a missing host folder only for legacy binds. That form separates its parts with
+ * colons, and has no option for non-recursive binds.
  */
 const CREATES_ANY = '1.42';
 export const hasOlderForm = ({ source, target, bind_options: bind }: Mount): boolean =>
   !`${source}${target}`.includes(':') && !bind?.non_recursive;
 
-/** Plans the task's access to the Docker API of this host. `socket`: undefined if there is none. */
+/**
+ * Plans how a task that mounts Docker's socket reaches swarmd's Docker API instead. `socket` is undefined if this host
+ * does not serve that API.
+ */
 export function dockerSockets(
   { read_only: isReadOnly, mounts }: ContainerSpec,
   socket: string | undefined,
@@ -57,7 +63,10 @@ export function dockerSockets(
   return planSockets({ isReadOnly, mounts: seen }, socket);
 }
 
-/** Replaces the mounts at these links with the folders that the links lead to. */
+/**
+ * Returns the task's mounts, plus mounts of the folders that contain swarmd's socket. A mount of Docker's socket is
+ * dropped where a symlink into such a folder takes its place.
+ */
 export function withDockerApi(spec: ContainerSpec, socket: string | undefined): readonly Mount[] {
   const { links, folders } = dockerSockets(spec, socket);
   const kept = spec.mounts.filter(({ target }) => !links.some(({ path }) => path === target));
@@ -68,9 +77,9 @@ export function withDockerApi(spec: ContainerSpec, socket: string | undefined): 
 }
 
 /**
- * Converts mounts to the engine's options. `selinux`: the engine confines containers by labels, so a container can read
- * a host file only after the engine has given the file the container's label. Only the older form of a bind can request
- * that ("Z").
+ * Converts mounts to the engine's options. With `selinux`, the engine confines containers by labels, so a container can
+ * read a host file only after the engine has given the file the container's label. Only a legacy bind can request that
+ * ("Z").
  */
 export function mounts(
   specs: readonly Mount[],
@@ -94,8 +103,8 @@ export function mounts(
 }
 
 /**
- * Mounts accept no such options before API 1.46, and only "exec" and "noexec" since. As text (`docker run --tmpfs`),
- * all of mount(8) work.
+ * `Mounts` accepts no tmpfs options before API 1.46, and only "exec" and "noexec" since then. In the text form (`docker
+ * run --tmpfs`), all options of mount(8) work.
  */
 const hasOptions = ({ tmpfs_options: tmpfs }: Mount): boolean => (tmpfs?.options.length ?? 0) > 0;
 

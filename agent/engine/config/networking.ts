@@ -1,4 +1,4 @@
-/** The engine's networks that a container is in, and its addresses there. */
+/** Builds the network settings of a container: which of the engine's networks it joins, and its addresses in them. */
 import type Docker from 'dockerode';
 import { isAtLeast } from '../../../engine/versions.js';
 import type { EngineEndpoint } from '../engine.js';
@@ -9,13 +9,16 @@ export interface TaskNetworking {
   mode: string;
   /** Endpoints with the names of the engine's networks. The network of `mode` comes first. */
   endpoints: { network: string; endpoint: EngineEndpoint }[];
-  /** Name servers of the container. Empty: those of its spec, or else of the host. */
+  /** Name servers of the container. If empty, it uses the name servers of its spec, or else of the host. */
   nameservers: string[];
 }
 
 export const DEFAULT_NETWORKING: TaskNetworking = { mode: '', endpoints: [], nameservers: [] };
 
-/** Without the container, it has no network. The engine's default would let it out past its owner. */
+/**
+ * Shares the network namespace of another container. If that container does not exist, the task gets no network, since
+ * the engine's default network would let its traffic bypass the namespace's owner.
+ */
 export const sharedNetworking = (containerId: string | undefined): TaskNetworking => ({
   ...DEFAULT_NETWORKING,
   mode: containerId === undefined ? 'none' : `container:${containerId}`,
@@ -26,13 +29,13 @@ export function networkMode({ mode }: TaskNetworking): Pick<Docker.HostConfig, '
 }
 
 /**
- * Since this API version, an engine accepts all endpoints when it creates the container. Earlier ones accept one. Later
- * ones (up to 1.53) ignore the requested hardware address of an endpoint that is added afterwards, so that other nodes
- * could not reach it.
+ * Since this API version, an engine accepts all endpoints when it creates the container. Earlier engines accept only
+ * one endpoint. Later engines (up to 1.53) ignore the requested MAC address of an endpoint that is added afterwards, so
+ * other nodes could not reach that endpoint.
  */
 const ALL_AT_CREATE = '1.44';
 
-/** Returns a part of the create request. `apiVersion`: the engine's. */
+/** Returns the networking part of the create request, for an engine with `apiVersion`. */
 export function networkingConfig(networking: TaskNetworking, apiVersion: string) {
   const { mode, endpoints } = networking;
   const later = laterEndpoints(networking, apiVersion);

@@ -24,7 +24,7 @@ export function resourceLimits(
   };
 }
 
-/** Leaves out unset values, which the engine chooses. Zero is a value of its own. */
+/** Leaves out unset values, so that the engine chooses them. Zero is a valid value, and does not mean unset. */
 export function swapLimits(
   resources: ResourceRequirements | null,
 ): Pick<Docker.HostConfig, 'MemorySwap' | 'MemorySwappiness'> {

@@ -4,16 +4,17 @@ import type { EngineEndpoint } from '../engine.js';
 import type { TaskNetworking } from './networking.js';
 
 /**
- * A container gets its settings before it has an interface. Engines up to API 1.47 delay the settings of the first
- * interface by themselves. Later ones refuse them, and accept them as an option of the interface's network.
+ * A container's sysctls are applied before it has a network interface. Engines up to API 1.47 defer the sysctls of the
+ * first interface by themselves. Later engines reject them, and accept them only as an option of the interface's
+ * network endpoint.
  */
 const IN_NETWORK_SINCE = '1.48';
 const OPTION = 'com.docker.network.endpoint.sysctls';
-/** "net.ipv4.conf.eth0.rp_filter" */
+/** Matches names like "net.ipv4.conf.eth0.rp_filter". */
 const OF_FIRST_CARD = /^(net\.[^.]+\.[^.]+)\.eth0\./;
 const NO_CARD = new Set(['host', 'none']);
 
-/** Moves the settings of the first interface to its network if the engine requires that. `apiVersion`: the engine's. */
+/** Moves the sysctls of the first interface to its network endpoint, if an engine with `apiVersion` requires that. */
 export function placeSysctls(
   sysctls: Readonly<Record<string, string>>,
   networking: TaskNetworking,

@@ -1,11 +1,14 @@
-/** Decides on our answer to a query, or to forward it. Pure, except for the random order of several addresses. */
+/**
+ * Decides how the node's DNS server responds to a query: with the cluster's own records, or by forwarding it. Pure,
+ * except for the random order of several addresses.
+ */
 import { isIPv6 } from 'node:net';
 import type { Random } from '../../../lib/random.js';
 import { type Query, type Rcode, rcodes, replyOf, type ResourceRecord } from './message.js';
 import { type Asker, addressAskedBy, type NameTable } from './names.js';
 
 export interface Asked {
-  /** Address of the container that asks. */
+  /** The address of the container that sent the query. */
   source: string;
   /** Our address that received the query. */
   gateway: string;
@@ -25,7 +28,8 @@ export function decide(
   if (!asker) return reply(rcodes.REFUSED);
   const known = recordsOf(query.name, asker, table);
   if (known) {
-    // A service without serving tasks has no names with Docker either. The name is ours, so no other server is asked.
+    // As with Docker, the name of a service without serving tasks does not exist. The name is ours, so the query is not
+    // forwarded.
     if (known.length === 0) return reply(rcodes.NXDOMAIN);
     return reply(rcodes.NOERROR, shuffled(wanted(query, known), random));
   }
@@ -39,7 +43,7 @@ export const wanted = (query: Query, records: readonly ResourceRecord[]): Resour
 
 export const addressRecord = (data: string): ResourceRecord => ({ type: isIPv6(data) ? 'AAAA' : 'A', data });
 
-/** Returns all records of a name. Undefined: the name is not ours. */
+/** Returns all records of a name, or undefined if the name is not ours. */
 function recordsOf(name: string, asker: Asker, table: NameTable): ResourceRecord[] | undefined {
   const address = addressAskedBy(name);
   if (address !== undefined)

@@ -1,5 +1,5 @@
 /**
- * Sends one query to one other name server. Each query has a socket of its own, and so a new random port besides its
+ * Sends one DNS query to one upstream name server. Each query has its own socket, and so a new random port besides its
  * random id. Whoever forges an answer must guess both.
  */
 import { createSocket } from 'node:dgram';
@@ -12,7 +12,7 @@ export interface Exchange {
   address: string;
   port: number;
   message: Buffer;
-  /** Other messages are ignored. */
+  /** Recognizes the reply. Other messages are ignored. */
   isReply: (bytes: Buffer) => boolean;
   /** Aborted at the timeout. */
   signal: AbortSignal;
@@ -59,7 +59,9 @@ export function askTcp({ address, port, message, isReply, signal }: Exchange): P
   });
 }
 
-/** Finishes with the first outcome, or when the signal is aborted. */
+/**
+ * Returns a function that calls `finish` with the first result that it gets. An abort of `signal` counts as a timeout.
+ */
 function once(signal: AbortSignal, finish: (outcome: Outcome) => void): (outcome: Outcome) => void {
   let ended = false;
   const onAbort = (): void => end({ err: 'no answer in time' });

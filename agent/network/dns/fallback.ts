@@ -1,8 +1,8 @@
 /**
- * What the kernel does with queries while our name server does not listen. At first it drops them, since swarmd
- * probably restarts: resolvers repeat a query without an answer, but give up after a refusal. If swarmd stays away, the
- * kernel answers with SERVFAIL, so that clients no longer wait. Its usual refusal by ICMP would not do: that has a rate
- * limit, and the resolver of Engine 20.10 does not pass it on.
+ * Maintains the nftables rules that handle DNS queries while our name server does not listen. At first the kernel drops
+ * the queries, since swarmd is probably restarting: resolvers repeat a query without an answer, but give up after a
+ * refusal. If swarmd stays down, the kernel answers with SERVFAIL, so that clients no longer wait. The kernel's usual
+ * refusal by ICMP would not work: it is rate-limited, and the resolver of Engine 20.10 does not pass it on.
  *
  * The rules have a table of their own. `dup` does not exist in the family `inet`, and networks must also work with a
  * kernel that lacks `dup` or `socket`.
@@ -31,8 +31,8 @@ export class Fallback {
   }
 
   /**
-   * Creates or repairs the table, which empties its sets, or removes it if there are no gateways. Call it when the name
-   * server listens. A failure is only reported.
+   * Creates or repairs the table, which empties its sets. Removes the table if there are no gateways. Call it when the
+   * name server listens. A failure is only reported.
    */
   async keep(gateways: readonly string[]): Promise<void> {
     const errors: string[] = [];
@@ -55,7 +55,7 @@ export class Fallback {
       await output(this.#commands, ['nft', '-f', '-'], FALLBACK_REMOVAL);
     this.#mayExist = false;
   }
-  /** Undefined: there is no such table. */
+  /** Returns undefined if the table does not exist. */
   async #list(): Promise<string | undefined> {
     const { code, stdout } = await this.#commands.run(['nft', 'list', 'table', ...FALLBACK_TABLE.split(' ')]);
     return code === 0 ? stdout : undefined;

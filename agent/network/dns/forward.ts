@@ -1,6 +1,6 @@
 /**
- * Forwards queries that we cannot answer. Asks one name server after the other, and returns the first useful answer
- * unchanged, except for its id.
+ * Forwards the DNS queries that we cannot answer. Tries one upstream server after the other, and returns the first
+ * useful answer unchanged, except for its id.
  */
 import type { Clock, Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -13,7 +13,7 @@ import { cutShort, idOf, isTruncated, type Query, rcodeOf, rcodes, repliesTo, wi
 const PATIENCE: Millis = 2_000;
 
 export interface ForwardContext {
-  /** Id of the client. Each one may have only its share of the open queries. */
+  /** The id of the container that sent the query. Each container may have only a share of the open queries. */
   asker: string;
   nameservers: readonly string[];
   overTcp: boolean;
@@ -28,14 +28,14 @@ export class Forwarder {
   #count = 0;
   #closed = false;
 
-  /** `port`: the port of all name servers. */
+  /** `port` is the port of all upstream servers. */
   constructor(options: { clock: Clock; random: Random; port: number }) {
     this.#clock = options.clock;
     this.#random = options.random;
     this.#port = options.port;
   }
 
-  /** `err`: no server has answered, which clients see as SERVFAIL. */
+  /** Resolves with `err` if no server has answered, which clients see as SERVFAIL. */
   async ask(query: Query, errand: ForwardContext): Promise<Outcome> {
     const { asker, nameservers, overTcp } = errand;
     const own = this.#ofAsker.get(asker) ?? 0;
@@ -88,7 +88,7 @@ export class Forwarder {
       if (overTcp) return await askTcp(exchange);
       const short = await askUdp(exchange);
       if ('err' in short || !isTruncated(short.reply)) return short;
-      // it may still fit, because the server's limit for UDP can be lower than the client's
+      // The full reply may still fit, because the server's limit for UDP can be lower than the client's.
       const whole = await askTcp(exchange);
       return 'reply' in whole && whole.reply.length <= query.udpBytes ? whole : short;
     } finally {
@@ -98,5 +98,5 @@ export class Forwarder {
   }
 }
 
-/** The server cannot answer or refuses. Another one may answer. */
+/** Whether the server has failed or refused. Another server may answer. */
 const isRefusal = (reply: Buffer): boolean => ([rcodes.SERVFAIL, rcodes.REFUSED] as number[]).includes(rcodeOf(reply));

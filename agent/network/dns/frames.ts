@@ -1,4 +1,6 @@
-/** DNS messages over TCP. Each follows its length in two bytes (RFC 1035, section 4.2.2). */
+/**
+ * The framing of DNS messages over TCP: each message is preceded by its length in two bytes (RFC 1035, section 4.2.2).
+ */
 export function framed(message: Buffer): Buffer {
   const length = Buffer.alloc(2);
   length.writeUInt16BE(message.length);
@@ -9,13 +11,12 @@ export class Frames {
   readonly #longest: number;
   #rest: Buffer = Buffer.alloc(0);
 
-  /** `longest`: bytes that one message may have. */
   constructor(longest: number) {
     this.#longest = longest;
   }
   /**
-   * Returns the messages that are complete with this chunk. Undefined: a message is too long, and the stream must be
-   * closed.
+   * Returns the messages that are complete with this chunk. Returns undefined if a message is too long, in which case
+   * the stream must be closed.
    */
   push(chunk: Buffer): Buffer[] | undefined {
     const messages: Buffer[] = [];

@@ -1,4 +1,4 @@
-/** Listens at each of the given addresses, over UDP and TCP, and nowhere else. */
+/** Opens and closes the DNS server's sockets, so that it listens at exactly the given addresses, over UDP and TCP. */
 import { messageOf } from '../../../lib/errors.js';
 import { Mutex } from '../../../lib/mutex.js';
 import { connectionsMax } from '../../../lib/open-files.js';
@@ -20,7 +20,7 @@ export class Listeners {
     this.#options = options;
   }
 
-  /** See NameServer. */
+  /** Resolves with the errors, or "" if there are none. The next call retries the addresses that have failed. */
   listen(gateways: readonly string[]): Promise<string> {
     const wanted = new Set(gateways);
     this.#wanted = wanted;

@@ -1,5 +1,5 @@
 /**
- * DNS messages (RFC 1035, RFC 6891): reads queries and writes our replies. A reply repeats the question byte for byte,
+ * DNS messages (RFC 1035, RFC 6891): parses queries and builds our replies. A reply repeats the question byte for byte,
  * because clients compare it, including upper and lower case. Pure.
  */
 import { type Answer, decode, DNSSEC_OK, encode, type OptAnswer } from 'dns-packet';
@@ -10,8 +10,8 @@ export const rcodes = { NOERROR: 0, FORMERR: 1, SERVFAIL: 2, NXDOMAIN: 3, NOTIMP
 export type Rcode = (typeof rcodes)[keyof typeof rcodes];
 
 /**
- * Seconds. A task may end at any moment, and clients that cache its address for longer would send to nothing. Not 0, so
- * that several processes behind one cache need only one query.
+ * In seconds. A task may exit at any moment, and clients that cache its address for longer would send to nothing. Not
+ * 0, so that several processes behind one cache need only one query.
  */
 const TTL = 1;
 const HEADER = 12;
@@ -44,8 +44,8 @@ export interface ResourceRecord {
 }
 
 /**
- * Reads a query. Returns a reply if we cannot process it, and undefined if it must be ignored: a reply, or less than a
- * header.
+ * Parses a query. Returns an error reply if we cannot process it, and undefined if the message must be ignored, because
+ * it is a reply or shorter than a header.
  */
 export function readQuery(bytes: Buffer): Query | { reply: Buffer } | undefined {
   if (bytes.length < HEADER || (bytes.readUInt16BE(2) & flag.response) !== 0) return undefined;
@@ -65,7 +65,7 @@ export function readQuery(bytes: Buffer): Query | { reply: Buffer } | undefined 
   return foreign ? { reply: replyOf(query, rcodes.REFUSED) } : query;
 }
 
-/** Writes our reply. Over UDP it contains as many records as fit, because some clients never ask again over TCP. */
+/** Builds our reply. Over UDP it contains as many records as fit, because some clients never ask again over TCP. */
 export function replyOf(
   query: Query,
   rcode: Rcode,
@@ -119,8 +119,8 @@ export function withId(bytes: Buffer, id: number): Buffer {
 }
 
 /**
- * Replaces another server's reply that is too long for UDP with one without records, so that the client asks again over
- * TCP.
+ * Replaces another server's reply that is too long for UDP with a truncated reply without records, so that the client
+ * asks again over TCP.
  */
 export function cutShort(query: Query, reply: Buffer): Buffer {
   const cut = replyOf(query, rcodes.NOERROR);

@@ -1,7 +1,10 @@
 /**
- * Names for the containers of this node: which container sends a query, its networks, and the addresses of a name
- * there. The names of a network are computed from the records at the first query and kept. A change of the records
- * requires a new table.
+ * The DNS names for the containers of this node. The table finds which container has sent a query, that container's
+ * networks, and the addresses of a name in them. A name is looked up in the client's own stack first, and then in all
+ * stacks.
+ *
+ * The names of a network are computed from the managers' records at the first query, and cached. A change of the
+ * records requires a new table.
  */
 import { BlockList, isIPv6, SocketAddress } from 'node:net';
 import type { NetworkEndpoint } from '../../../proto/gen/swarm/v1/NetworkEndpoint.js';
@@ -18,15 +21,18 @@ import { fitsMessage } from './message.js';
 import { NameScope, type ChangesUnderWay } from './scope.js';
 
 export interface Asker {
-  /** Id of the task, or of a container that users run by hand. */
+  /** The id of the task, or of a standalone container (`docker run`). */
   id: string;
-  /** "": none. */
+  /** "" if the client belongs to no stack. */
   stack: string;
   /** First the network whose gateway received the query, then the others, sorted by name. */
   networks: readonly NodeNetwork[];
-  /** Whether users run the container by hand. Then it may also be in networks that only its engine has. */
+  /** A standalone container may also be in networks that only its engine knows. */
   isByHand: boolean;
-  /** The task's service was removed. It no longer shows which short names its stack had. */
+  /**
+   * Set if the task's service was removed. The records then no longer show which short names ("db" for "shop_db") its
+   * stack had.
+   */
   isRemoved?: boolean;
 }
 
@@ -35,7 +41,7 @@ export class NameTable {
   readonly #self: string;
   readonly #subnets = new Map<string, BlockList>();
   readonly #changes: ChangesUnderWay | undefined;
-  /** By stack. Undefined: the names of everybody. */
+  /** By stack. The key undefined stands for the names of all stacks. */
   readonly #scopes = new Map<string | undefined, NameScope>();
   #stacks: ReadonlyMap<string, string> | undefined;
   #endpoints: Index | undefined;
@@ -47,7 +53,10 @@ export class NameTable {
     this.#changes = changes;
   }
 
-  /** Finds the container that sent a query from `address`. Undefined: none of this node. */
+  /**
+   * Finds the container that sent a query from `address`. Returns undefined if no container of this node has the
+   * address.
+   */
   asker(address: string, gateway: string): Asker | undefined {
     const { byAddress, byOwner } = this.#index();
     const own = byAddress.get(canonical(address))?.find(({ node_id }) => node_id === this.#self);
@@ -70,7 +79,7 @@ export class NameTable {
   }
 
   /**
-   * Finds a container that a user has just started, before there is a record. Its address is in this node's range of a
+   * Finds a standalone container that has just started, and has no record yet. Its address is in this node's range of a
    * network.
    */
   #newcomer(address: string): Asker | undefined {
@@ -80,8 +89,8 @@ export class NameTable {
 
   /**
    * Returns the addresses of a name. As with Docker, the network's name may follow it: "web.backend". All addresses are
-   * from the first network that has some, so that both families lead to the same service. Empty: the name exists, but
-   * nothing serves. Undefined: these networks do not have the name.
+   * from the first network that has any, so that both IP families lead to the same service. The result is empty if the
+   * name exists but no task serves, and undefined if these networks do not have the name.
    */
   addressesOf(asker: Pick<Asker, 'stack' | 'networks' | 'isRemoved'>, name: string): readonly string[] | undefined {
     const { stack, networks, isRemoved } = asker;
@@ -101,7 +110,10 @@ export class NameTable {
     });
   }
 
-  /** While a removed preview stops, its reconnects to "db" must not reach production's. */
+  /**
+   * Whether the name is a short name in some stack. While a removed preview stack stops, its reconnects to "db" must
+   * not reach the "db" of production.
+   */
   #isShortName(networkId: string, name: string): boolean {
     const base = name.replace(/^(?:[^.]+\.)?tasks\./, '');
     return [...this.#records.services.values()].some(
@@ -111,8 +123,8 @@ export class NameTable {
   }
 
   /**
-   * Whether the addresses are those of a task by a lasting name, such as "es02", that a task of the stack would have if
-   * it ran. Otherwise a clustered database that starts would join that of another stack.
+   * Whether the name is the stable DNS name of another stack's task, such as "es02", which a task of this stack would
+   * have too if it ran. Without this check, a clustered database that starts would join the database of another stack.
    */
   #isReserved(
     stack: string,
@@ -129,15 +141,15 @@ export class NameTable {
   }
 
   /**
-   * Returns the asker's own addresses, if the name is that of its service and must lead to the asker itself. A task
-   * serves only when it is healthy, so a check that calls the service would find no task, or pass by another one.
-   * Without such a check, the name leads to the tasks that serve as long as there are any: a new task may want to join
-   * them.
+   * Returns the client's own addresses, if the name is that of its service and must lead to the client itself. A task
+   * serves only when it is healthy, so a health check that calls the service by name would find no task, or would pass
+   * because of another task. Without such a check, the name leads to the serving tasks as long as there are any: a new
+   * task may want to join them.
    */
   ownAddresses({ id, stack, networks }: Asker, name: string): readonly string[] | undefined {
     const endpoints = this.#index().byOwner.get(id) ?? [];
     if (endpoints.every(({ serving }) => serving)) return undefined;
-    // If its service has the name, then so has its stack.
+    // If the client's service has the name, then the client's stack has it too.
     const scope = this.#scope(stack === '' ? undefined : stack);
     for (const [unqualified, within] of readings(name, networks)) {
       for (const network of within) {
@@ -157,8 +169,8 @@ export class NameTable {
   }
 
   /**
-   * Returns the names of the containers with an address. Empty: the address is in these networks, but has no name.
-   * Undefined: it is not in these networks.
+   * Returns the names of the containers with an address. The result is empty if the address is in these networks but
+   * has no name, and undefined if it is not in these networks.
    */
   namesOfAddress(networks: readonly NodeNetwork[], address: string): readonly string[] | undefined {
     const endpoints = this.#index().byAddress.get(address) ?? [];
@@ -222,7 +234,7 @@ function isWithin(address: string, range: string): boolean {
   return block.check(address, 'ipv4');
 }
 
-/** Returns the address in a name under in-addr.arpa or ip6.arpa. Undefined: it contains none. */
+/** Returns the address in a name under in-addr.arpa or ip6.arpa, or undefined if the name contains none. */
 export function addressAskedBy(name: string): string | undefined {
   const [, ipv4] = /^((?:\d{1,3}\.){4})in-addr\.arpa$/.exec(name) ?? [];
   if (ipv4 !== undefined) {
@@ -264,8 +276,8 @@ const canonical = (address: string): string =>
   isIPv6(address) ? new SocketAddress({ address, family: 'ipv6' }).address : address;
 
 /**
- * Yields all ways to read a name: first as a whole, in all networks; then split at each dot, in the network with the
- * second part as its name. Both parts may contain dots.
+ * Yields all ways to interpret a name: first as a whole, in all networks; then split at each dot, in the network whose
+ * name is the second part. Both parts may contain dots.
  */
 function* readings(name: string, networks: readonly NodeNetwork[]): Generator<[string, readonly NodeNetwork[]]> {
   yield [name, networks];

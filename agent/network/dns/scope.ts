@@ -1,14 +1,18 @@
-/** The names that some records give: those of one stack, or all. Each network's are computed at its first query. */
+/**
+ * The DNS names that follow from a set of network records: those of one stack, or of all stacks. The names of each
+ * network are computed at its first query.
+ */
 import { namesOf, type NetworkRecords } from '../../../model/network/facts.js';
 
 /**
- * Records that are not in force in the kernel yet. Ended addresses disappear from the names at once, and new ones are
- * added when packets can reach them. If a name has only new addresses, it keeps its old ones that still exist. So
- * clients are not refused while one task replaces another.
+ * Describes the records that are not applied in the kernel yet. Removed addresses disappear from the names at once, and
+ * new addresses are added when packets can reach them. If a name has only new addresses, it keeps its old addresses
+ * that still exist. So clients are not refused while one task replaces another.
  */
 export interface ChangesUnderWay {
+  /** Whether the address is new, and packets cannot reach it yet. */
   isArriving(networkId: string, address: string): boolean;
-  /** Returns the records that are in force. */
+  /** Returns the records without the pending changes. */
   before(): NetworkRecords;
 }
 
@@ -23,14 +27,17 @@ export class NameScope {
   readonly #names = new Map<string, Names>();
   readonly #namesBefore = new Map<string, Names>();
 
-  /** `isAssigned`: whether a task or a service still has an address. */
+  /** `isAssigned` tells whether an address still belongs to a task or a service. */
   constructor(records: NetworkRecords, isAssigned: (address: string) => boolean, changes?: ChangesUnderWay) {
     this.records = records;
     this.#isAssigned = isAssigned;
     this.#changes = changes;
   }
 
-  /** Returns the addresses that packets can reach. Empty: the name exists, but has none. Undefined: it does not exist. */
+  /**
+   * Returns the addresses that packets can reach. The result is empty if the name exists but has no addresses, and
+   * undefined if the name does not exist.
+   */
   lookUp(networkId: string, name: string): readonly string[] | undefined {
     const changes = this.#changes;
     const names = this.#names.get(networkId) ?? computeNames(this.#names, this.records, networkId);

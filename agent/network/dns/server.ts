@@ -1,6 +1,6 @@
 /**
- * The name server for the containers of this node. The resolver of their engine forwards unknown names to it, at the
- * gateway of one of their networks.
+ * The DNS server for the containers of this node. It listens at the gateway of each overlay network, where the engine's
+ * resolver forwards the names that it does not know.
  */
 import type { Clock } from '../../../lib/clock.js';
 import { messageOf } from '../../../lib/errors.js';
@@ -42,15 +42,15 @@ export class NameServer {
   readonly #resolvConf: ResolvConf;
   readonly #upstreams: TaskUpstreams;
   readonly #besides: Besides;
-  /** Ends the wait of each query that is being forwarded. */
+  /** For each query that is being forwarded, a function that abandons it. */
   readonly #open = new Set<() => void>();
   #isClosed = false;
   #table = new NameTable(nothing, '');
 
   /**
-   * `servers`: name servers of tasks for names that are not ours. Without any, those of the host are used.
-   * `besides`: additional names for containers that users run by hand, which ask us instead of their engine.
-   * `port`: for tests, our own port and that of the other name servers.
+   * - `servers` finds the upstream servers of tasks, for names that are not ours. The host's servers are the default.
+   * - `besides` finds additional names for standalone containers, which query us instead of their engine.
+   * - `port` is for tests. It replaces our own port and that of the upstream servers.
    */
   constructor(options: {
     clock: Clock;
@@ -77,19 +77,20 @@ export class NameServer {
   }
 
   /**
-   * Opens and closes sockets, so that it listens at exactly these addresses: the gateways of networks whose bridges
-   * exist. Resolves with the errors; "" if there are none. The next call tries failed addresses again.
+   * Opens and closes sockets, so that the server listens at exactly these addresses: the gateways of networks whose
+   * bridges exist. Resolves with the errors; "" if there are none. The next call retries failed addresses.
    */
   listen(gateways: readonly string[]): Promise<string> {
     return this.#listeners.listen(gateways);
   }
   /**
-   * Replaces the records: see NameTable. `self`: this node's id. Cheap, because names are computed at the first query.
+   * Replaces the network records from which names are resolved. This is cheap, because names are computed at the first
+   * query.
    */
   update(records: NetworkRecords, self: string, changes?: ChangesUnderWay): void {
     this.#table = new NameTable(records, self, changes);
   }
-  /** Open queries get no reply, so that their clients repeat them for the next process. */
+  /** Open queries get no reply, so that their clients repeat them for the next swarmd process. */
   async close(): Promise<void> {
     this.#isClosed = true;
     for (const giveUp of this.#open) giveUp();

@@ -1,4 +1,4 @@
-/** The name server at one address over TCP, for answers that are too long for UDP. */
+/** The DNS server's TCP listener at one address, for answers that are too long for UDP. */
 import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import type { Cancel, Millis } from '../../../lib/clock.js';
@@ -101,13 +101,12 @@ class Conversation {
     void serve(message, { source: socket.remoteAddress ?? '', gateway: this.#gateway, overTcp: true }).then((reply) => {
       this.#underWay--;
       if (socket.destroyed) return;
-      if (!reply) return void socket.destroy(); // the client sends something other than queries, or the server closes
+      if (!reply) return void socket.destroy(); // not a query, or the server is closing
       this.#stir();
       socket.write(framed(reply));
       this.#proceed();
     });
   }
-  /** Restarts the idle timeout. */
   #stir(): void {
     this.#cancelIdle();
     this.#cancelIdle = this.#options.clock.after(IDLE, () => this.#socket.destroy());

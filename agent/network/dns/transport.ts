@@ -1,9 +1,9 @@
-/** Types that both transports of the name server share. */
+/** Types that the DNS server's UDP and TCP listeners share. */
 import type { Clock } from '../../../lib/clock.js';
 import type { Log } from '../../../lib/log.js';
 import type { Asked } from './answer.js';
 
-/** Returns the bytes of the reply to a message. Undefined: send no reply. Never rejects. */
+/** Returns the reply to a message, or undefined if no reply must be sent. Never rejects. */
 export type Serve = (message: Buffer, asked: Asked) => Promise<Buffer | undefined>;
 
 export interface TransportOptions {

@@ -1,4 +1,4 @@
-/** The name server at one address over UDP. */
+/** The DNS server's UDP listener at one address. */
 import { createSocket, type RemoteInfo } from 'node:dgram';
 import { once } from 'node:events';
 import { isIPv6 } from 'node:net';

@@ -1,7 +1,7 @@
 /**
- * Who asks the name servers of a task's specification (`--dns`). This node cannot reach those in the task's networks or
- * in its container. The engine's resolver can, because it asks from within the container. So it gets them after our
- * gateway, and continues with them when we answer SERVFAIL.
+ * Decides who queries the name servers in a task's specification (`--dns`). This node cannot reach servers in the
+ * task's networks or in its container. The engine's resolver can, because it sends from within the container. So the
+ * container lists those servers after our gateway, and the engine's resolver moves on to them when we answer SERVFAIL.
  */
 import { messageOf } from '../../../lib/errors.js';
 import { containsAddress } from '../../../lib/ip.js';
@@ -9,18 +9,18 @@ import type { Log } from '../../../lib/log.js';
 import type { NodeNetwork } from '../../../proto/gen/swarm/v1/NodeNetwork.js';
 
 const ENGINE_RESOLVER = '127.0.0.11';
-/** Means the host's resolver, because containers do not run systemd-resolved. */
+/** This address stands for the host's resolver, because containers do not run systemd-resolved. */
 const SYSTEMD_RESOLVED = '127.0.0.53';
 
 export interface Upstreams {
-  /** We ask these first. */
+  /** Our DNS server queries these first. */
   byNode: readonly string[];
-  /** The engine's resolver asks these afterwards. */
+  /** The engine's resolver queries these afterwards. */
   byEngine: readonly string[];
 }
 
 /**
- * Divides the servers at the first one that only the container reaches, so that their order stays. Leaves out those
+ * Splits the servers at the first one that only the container can reach, which preserves their order. Omits servers
  * that would send the query back to us. Pure.
  */
 export function divide(specified: readonly string[], networks: readonly NodeNetwork[]): Upstreams {
@@ -46,7 +46,8 @@ export interface TaskServers {
 }
 
 /**
- * Finds the upstreams of running tasks. Containers from earlier versions have only our gateway, so we ask all servers.
+ * Finds the upstream servers of running tasks. Containers that earlier versions of swarmd have created list only our
+ * gateway, so we query all their servers ourselves.
  */
 export class TaskUpstreams {
   readonly #servers: TaskServers;

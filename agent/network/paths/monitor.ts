@@ -1,4 +1,8 @@
-/** Probes this node's paths in rounds, and tells the node what to avoid and the managers what is broken. */
+/**
+ * Probes the paths from this node to other nodes, in rounds. A path is the connection to one peer over one transport
+ * (plain VXLAN or WireGuard). The monitor tells the node which paths to avoid, and the managers which are broken. A
+ * path is "suspect" while its health may be about to change.
+ */
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
@@ -11,9 +15,9 @@ import type { SendProbe } from './probe.js';
 import { isSuspect, resultOf, ROUNDS_TO_FAIL } from './state.js';
 import { WatchedPath } from './watched-path.js';
 
-/** Longer than the second in which a kernel answers one datagram of a sender. */
+/** Longer than a second, since a kernel sends only one ICMP error per second to each sender. */
 const ROUND: Millis = 1_250;
-/** Paths that are not suspect take their turns in every fourth round. */
+/** Paths that are not suspect are probed in rotation, a few in every fourth round. */
 const ROUNDS_PER_TURN = 4;
 
 export interface PathMonitorOptions {
@@ -46,7 +50,10 @@ export class PathMonitor {
   #paths: WatchedPath[] = [];
   #isStale = false;
   #round = 0;
-  /** Whose turn is next. Nodes begin at different places, so that no peer gets the probes of all at once. */
+  /**
+   * The position in the rotation. Nodes begin at random positions, so that no peer gets the probes of all nodes at
+   * once.
+   */
   #turn: number;
   readonly #tests = new Set<Test>();
   #avoided: readonly Path[] = [];
@@ -60,7 +67,7 @@ export class PathMonitor {
     this.#turn = options.random.int(2 ** 16);
   }
 
-  /** Undefined: nothing is broken. */
+  /** Undefined if no path is broken. */
   get status(): PathStatus | undefined {
     return this.#status;
   }
@@ -71,7 +78,9 @@ export class PathMonitor {
     this.#schedule();
   }
 
-  /** Probes some paths now, broken ones first. Resolves at once if they answer, and else within 14 s. */
+  /**
+   * Probes some paths now, broken paths first. Resolves at once if the probes are answered, and otherwise within 14 s.
+   */
   async test(isWanted: (path: Path) => boolean): Promise<TestedPath[]> {
     if (this.#isStopped) return [];
     this.#replan();
@@ -121,7 +130,7 @@ export class PathMonitor {
     const planned = this.#options.plan();
     const keys = new Set(planned.map(({ key }) => key));
     const replaced = this.#paths.filter((watched) => isBroken(watched) && !keys.has(watched.path.key));
-    // A new key or address of the peer is no proof of a repair. Only answers are.
+    // A broken path keeps its state when the peer gets a new key or address. Only answered probes prove a repair.
     const predecessorOf = (path: Path): WatchedPath | undefined =>
       replaced.find((old) => isNeeded(path) && old.path.peer.node_id === path.peer.node_id && before.has(old.path.key));
     this.#paths = planned.map((path) => {
@@ -143,7 +152,10 @@ export class PathMonitor {
     const byNeed = firstThose(suspects, ({ path }) => isNeeded(path));
     return firstThose(byNeed, (path) => tested.has(path)).slice(0, limits.network_paths_probed_max);
   }
-  /** Peers without a path use up a turn too. So a node that all others need gets no more probes than it sends. */
+  /**
+   * Peers without a path use up a slot of the rotation too. So a node that all others need gets no more probes than it
+   * sends.
+   */
   #takeTurn(): WatchedPath[] {
     const places = Math.max(this.#paths.length, this.#options.peers());
     const count = Math.min(places, limits.network_paths_per_turn);

@@ -1,4 +1,7 @@
-/** Connects the monitor of paths with this node's records, kernel and proxy. */
+/**
+ * Connects the monitor that probes the paths to other nodes with this node's network records, kernel and proxy. New
+ * connections avoid the tasks behind a broken path.
+ */
 import type { Clock } from '../../../lib/clock.js';
 import type { Log } from '../../../lib/log.js';
 import type { Random } from '../../../lib/random.js';
@@ -13,7 +16,7 @@ import type { SendProbe } from './probe.js';
 import { reportOn, type PathReport } from './verify.js';
 
 export interface PathHost {
-  /** Undefined: the node probes nothing. */
+  /** If undefined, the node sends no probes. */
   sendProbe?: SendProbe | undefined;
   /** Called when `status` or `mtu` has changed. */
   onPaths?: () => void;
@@ -52,11 +55,14 @@ export class Paths {
       });
   }
 
-  /** Undefined: nothing is broken. */
+  /** Undefined if no path is broken. */
   get status(): PathStatus | undefined {
     return this.#monitor?.status;
   }
-  /** See `assumedMtu`. Peers need it for the size of their probes. 0: it is not known yet. */
+  /**
+   * The MTU that TCP connections to this node assume for its host. Peers need it for the size of their probes. 0 if it
+   * is not known yet.
+   */
   get mtu(): number {
     return this.#mtu;
   }
@@ -76,7 +82,7 @@ export class Paths {
     this.#mtu = mtu;
     onPaths?.();
   }
-  /** Tests the paths to these nodes now. None: those that tasks need. */
+  /** Tests the paths to these nodes now. With an empty list, it tests the paths that tasks need. */
   async test(peerIds: readonly string[]): Promise<PathReport> {
     const { networks, commands, selfAddr } = this.#options;
     await networks.settled();

@@ -1,4 +1,7 @@
-/** Derives from the records which paths this node has to other nodes, and how to probe each. Pure. */
+/**
+ * Derives from the network records which paths this node has to other nodes, and how to probe each. The "mesh" is the
+ * ingress network with its extensions. Pure.
+ */
 import { addressPart, canonicalAddress } from '../../../lib/ip.js';
 import { isEncrypted, tunnelAddressOf, usesTunnel, wireguardPortOf } from '../../../model/network/encryption.js';
 import type { NetworkPeer } from '../../../proto/gen/swarm/v1/NetworkPeer.js';
@@ -12,29 +15,34 @@ import type { Device } from '../readback.js';
 import type { Records } from '../records.js';
 import type { Probe } from './probe.js';
 
-/** To one peer, over one transport. */
+/** The connection to one peer node over one transport: plain VXLAN, or the WireGuard tunnel. */
 export interface Path {
   /** Changes when earlier results no longer apply. */
   key: string;
   peer: NetworkPeer;
   encrypted: boolean;
-  /** It is plain because the pair has got no tunnel. */
+  /** Whether the path is plain only because the two nodes could not establish their tunnel. */
   isFallback: boolean;
   /** The UDP port between the hosts. */
   port: number;
-  /** The largest packet of a container that it must carry. */
+  /** The largest packet of a container that the path must carry. */
   mtu: number;
-  /** The networks in which the peer has serving endpoints. None: no task needs the path, and the peer may be down. */
+  /**
+   * The networks in which the peer has serving endpoints. If empty, no task needs the path, and the peer may be down.
+   */
   networkIds: readonly string[];
-  /** Where probes go: see `probeOf`. */
+  /** Whether probes go to the peer's address in the ingress network, in the tunnel, or on the host's network. */
   via: 'overlay' | 'tunnel' | 'underlay';
-  /** Their source address, outside the tunnel. The gateway would not do, because every node has it. */
+  /**
+   * The source address of probes that are not sent to a tunnel address. The gateway's address would not work, because
+   * every node has it.
+   */
   from: string;
 }
 
 export const isNeeded = ({ networkIds }: Path): boolean => networkIds.length > 0;
 
-/** Leaves out networks that this node has not set up. `local`: the address of its end of the overlay. */
+/** Omits networks that this node has not set up. `local` is this node's VTEP address. */
 export function planPaths(records: Records, devices: readonly Device[], local: string): Path[] {
   const mtus = new Map(devices.map(({ name, mtu, isUp }) => [name, isUp ? mtu : 0]));
   const mtuOf = ({ vni }: NodeNetwork): number => Math.min(mtus.get(bridgeOf(vni)) ?? 0, mtus.get(vxlanOf(vni)) ?? 0);
@@ -56,7 +64,8 @@ export function planPaths(records: Records, devices: readonly Device[], local: s
         Math.min(mtuOf(network), largestOfTcp(network, underlay, peer)),
       );
       return {
-        // Results outlast the pair's change of transport, so that a fallback does not hide a broken path for a while.
+        // The key survives a change of the two nodes' transport, so that a fallback does not hide a broken path for a
+        // while.
         key: [peer.node_id, peer.addr, peer.wireguard_key, encrypted === hasTunnel, needed.length > 0].join(' '),
         peer,
         encrypted,
@@ -71,7 +80,7 @@ export function planPaths(records: Records, devices: readonly Device[], local: s
   });
 }
 
-/** TCP adapts to the narrower of the two hosts. A peer that reports no MTU may have the smallest that we support. */
+/** TCP adapts to the smaller MTU of the two hosts. A peer that reports no MTU may have the smallest that we support. */
 function largestOfTcp(network: NodeNetwork, own: Underlay, peer: NetworkPeer): number {
   const mtu = Math.min(own.mtu, Math.max(peer.mtu, MTU_LEAST_OF_IPV6));
   if (usesTunnel(network)) return unfragmentedInTunnel(mtu) - VXLAN_BYTES.ipv6;
@@ -79,8 +88,8 @@ function largestOfTcp(network: NodeNetwork, own: Underlay, peer: NetworkPeer): n
 }
 
 /**
- * Returns the MTU that TCP connections to this node assume for its host. Without a tunnel, nothing clamps them, and
- * containers keep their MTU when that of the host shrinks.
+ * Returns the MTU that TCP connections to this node assume for its host. Without a tunnel, nothing clamps their MSS,
+ * and containers keep their MTU when that of the host shrinks.
  */
 export function assumedMtu({ networks }: Records, devices: readonly Device[], local: string): number {
   const { mtu, isIpv6 } = underlayOf(devices, local);
@@ -89,7 +98,7 @@ export function assumedMtu({ networks }: Records, devices: readonly Device[], lo
   return Math.max(mtu, ...devices.flatMap((device) => (plain.has(device.name) ? device.mtu + added : [])));
 }
 
-/** By node id. The endpoints of a node that is down do not serve. */
+/** Returns the networks in which each node has serving endpoints. The endpoints of a node that is down do not serve. */
 function servedNetworks({ endpoints, networks }: Records): Map<string, Set<NodeNetwork>> {
   const served = new Map<string, Set<NodeNetwork>>();
   for (const { serving, node_id, network_id } of endpoints.values()) {
@@ -99,7 +108,7 @@ function servedNetworks({ endpoints, networks }: Records): Map<string, Set<NodeN
   return served;
 }
 
-/** RFC 863. Chain `decrypted` of table.ts refuses it. */
+/** RFC 863. The peer's nftables chain `decrypted` (host/network/table.ts) rejects this port. */
 const DISCARD_PORT = 9;
 
 /** Returns the probe that is as large between the hosts as a container's packet of `size` bytes. */
@@ -115,13 +124,13 @@ export function probeOf(path: Path, size: number): Probe {
         port: DISCARD_PORT,
         size: size + VXLAN_BYTES.ipv6,
       };
-    // The last resort, because the answer does not return by VXLAN. See chain `probed`.
+    // The last resort, because the reply does not return by VXLAN. See the chain `probed` in host/network/table.ts.
     case 'underlay':
       return { from, to: canonicalAddress(peer.addr), port, size: size + bytesAdded(path) };
   }
 }
 
-/** By how much a container's packet has grown between the hosts. */
+/** Returns the bytes that encapsulation adds to a container's packet between the hosts. */
 export function bytesAdded({ peer, encrypted }: Path): number {
   const family = peer.addr.includes(':') ? 'ipv6' : 'ipv4';
   return encrypted ? VXLAN_BYTES.ipv6 + WIREGUARD_BYTES[family] : VXLAN_BYTES[family];

@@ -1,13 +1,16 @@
-/** A probe is a datagram that the peer's kernel refuses with an ICMP error, whatever its swarmd is doing. */
+/**
+ * Sends a probe to another node: a UDP datagram that the peer's kernel rejects with an ICMP error, whatever its swarmd
+ * is doing. That error is the probe's answer.
+ */
 import { createSocket } from 'node:dgram';
 import type { Cancel } from '../../../lib/clock.js';
 
 export interface Probe {
-  /** Undefined: the kernel chooses. */
+  /** The source address. If undefined, the kernel chooses. */
   from?: string;
   to: string;
   port: number;
-  /** Of the whole IP packet. */
+  /** The size of the whole IP packet. */
   size: number;
 }
 
@@ -17,7 +20,7 @@ export type ProbeResult = 'answered' | 'unsent';
 /** Calls `onResult` later, at most once, and never for a lost probe. */
 export type SendProbe = (probe: Probe, onResult: (result: ProbeResult) => void) => Cancel;
 
-/** Of IP and UDP. */
+/** The IP and UDP headers together. */
 const HEADER_BYTES = { udp4: 28, udp6: 48 };
 /** The host's firewall restricts the traffic of programs, or the process lacks resources. */
 const UNSENT = new Set(['EPERM', 'EMFILE', 'ENFILE', 'ENOMEM']);

@@ -1,13 +1,13 @@
 /**
- * What the probes of one path have shown, and which ones come next. It counts rounds instead of time, so a process that
- * was stalled has missed one round at most. Pure.
+ * The state machine for the health of a path to another node: what its probes have shown, and which sizes to probe
+ * next. It counts rounds of probes instead of time, so a process that was stalled has missed one round at most. Pure.
  */
 
-/** Rounds in a row without an answer to the full size, until a path is broken. */
+/** A path is broken after this many consecutive rounds without an answer to a full-size probe. */
 export const ROUNDS_TO_FAIL = 10;
-/** The same for a path that has never worked: the peer may still be applying its records. */
+/** The limit is higher for a path that has never worked: the peer may still be applying its records. */
 const ROUNDS_TO_FAIL_NEW = 18;
-/** Answers in a row until a broken path is healthy. */
+/** A broken path is healthy again after this many consecutive answers. */
 const ANSWERS_TO_HEAL = 3;
 /** After so many rounds without any answer, earlier answers to smaller probes no longer count. */
 const ROUNDS_OF_SILENCE = 4;
@@ -16,14 +16,14 @@ const PRECISION_BYTES = 10;
 
 export interface PathState {
   verdict: 'unknown' | 'healthy' | 'broken';
-  /** Of a broken path: the largest size that arrives. 0: none. */
+  /** For a broken path, the largest packet size that gets through; 0 if none does. */
   carried: number;
-  /** Of a broken path: answers in a row to the full size. */
+  /** For a broken path, the number of consecutive answers to full-size probes. */
   answers: number;
   search?: Search;
 }
 
-/** A binary search for the largest size that arrives. Any answer to the full size ends it. */
+/** A binary search for the largest size that arrives. Any answer to a full-size probe ends the search. */
 interface Search {
   rounds: number;
   silentRounds: number;
@@ -42,7 +42,7 @@ export const suspected = (state: PathState, mtu: number): Required<PathState> =>
   search: state.search ?? { rounds: 0, silentRounds: 0, arrives: 0, lost: mtu },
 });
 
-/** The largest comes first, because a kernel answers about one datagram a second (net.ipv4.icmp_ratelimit). */
+/** The largest size comes first, because a kernel answers about one datagram a second (net.ipv4.icmp_ratelimit). */
 export function sizesToProbe({ verdict, search }: PathState, mtu: number): number[] {
   if (search && search.arrives > 0) return [mtu, middleOf(search), SMALL_BYTES];
   return verdict === 'broken' || search?.rounds ? [mtu, SMALL_BYTES] : [mtu];
@@ -51,12 +51,15 @@ export function sizesToProbe({ verdict, search }: PathState, mtu: number): numbe
 const middleOf = ({ arrives, lost }: Search): number =>
   Math.floor((arrives + lost) / 2 / PRECISION_BYTES) * PRECISION_BYTES;
 
-/** A probe of the full size was answered. */
+/** Returns the state after a full-size probe was answered. */
 export function answered({ verdict, carried, answers }: PathState): PathState {
   return verdict === 'broken' && answers + 1 < ANSWERS_TO_HEAL ? { verdict, carried, answers: answers + 1 } : HEALTHY;
 }
 
-/** A round has ended without that. `largest`: the largest size that was answered in it; 0 for none. */
+/**
+ * Returns the state after a round in which no full-size probe was answered. `largest` is the largest size that was
+ * answered in the round, or 0.
+ */
 export function missed(state: PathState, largest: number, mtu: number): PathState {
   const isAsBefore = state.verdict === 'broken' && (largest === 0) === (state.carried === 0);
   if (isAsBefore && !state.search) return { ...state, answers: 0 };
@@ -77,7 +80,7 @@ function narrowed(search: Search, largest: number): Search {
   };
 }
 
-/** The largest size that arrives, for somebody who waits. Undefined: it is too early to say. */
+/** Returns the largest packet size that gets through, as the result of a test. Undefined if it is too early to say. */
 export function resultOf(state: PathState, mtu: number): number | undefined {
   if (state.search) return state.search.rounds < ROUNDS_TO_FAIL ? undefined : state.search.arrives;
   if (state.answers > 0 || state.verdict === 'unknown') return undefined;

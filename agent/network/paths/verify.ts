@@ -13,13 +13,13 @@ import { bytesAdded } from './plan.js';
 
 export interface PathReport {
   paths: NetworkPath[];
-  /** Paths that are broken. */
+  /** A line for each path that is broken. */
   facts: NetworkFact[];
-  /** Paths that are narrow, but work. */
+  /** A line for each path that has a small MTU, but works. */
   notes: string[];
 }
 
-/** `local`: the address of this node's end of the overlay. */
+/** `local` is this node's VTEP address. */
 export async function reportOn(tested: readonly TestedPath[], commands: Commands, local: string): Promise<PathReport> {
   const mtus = await routeMtus(tested, commands, local);
   const broken: NetworkFact[] = [];
@@ -37,7 +37,7 @@ export async function reportOn(tested: readonly TestedPath[], commands: Commands
   return { paths: tested.map(({ result }) => result), facts: broken, notes: [...notes.values()].sort() };
 }
 
-/** Returns the path MTUs that the kernel has learnt or was told, by the peer's address. */
+/** Returns the path MTUs that the kernel has learnt or was configured with, by the peer's address. */
 async function routeMtus(
   tested: readonly TestedPath[],
   commands: Commands,

@@ -1,11 +1,11 @@
-/** Sends the probes of one path, and feeds their results into its state. */
+/** Sends the probes of one path to another node, and feeds their results into the path's state (state.ts). */
 import type { Cancel } from '../../../lib/clock.js';
 import type { NetworkPath } from '../../../proto/gen/swarm/v1/NetworkPath.js';
 import { probeOf, type Path } from './plan.js';
 import type { ProbeResult, SendProbe } from './probe.js';
 import { answered, missed, sizesToProbe, suspected, UNKNOWN, type PathState } from './state.js';
 
-/** Rounds for which an answer still counts. A congested path is slow, not broken. */
+/** For how many rounds a late answer still counts. A congested path is slow, not broken. */
 const ROUNDS_TO_ANSWER = 4;
 
 export class WatchedPath {
@@ -14,7 +14,7 @@ export class WatchedPath {
   readonly #onAnswer: () => void;
   #state = UNKNOWN;
   #hasAnswered = false;
-  /** The largest answered size of this round. Undefined: no probe of this round is open. */
+  /** The largest answered size of this round. Undefined if no probe of this round is open. */
   #largest: number | undefined;
   #open: { cancel: Cancel; rounds: number }[] = [];
 
@@ -27,11 +27,13 @@ export class WatchedPath {
   get state(): PathState {
     return this.#state;
   }
-  /** Whether the path may work, with only the answers to its probes being filtered. */
+  /** Whether the path may work although its probes are unanswered, because a firewall filters the ICMP replies. */
   get #mayLackIcmp(): boolean {
     return this.path.via === 'underlay' && !this.#hasAnswered;
   }
-  /** Whether its silence is a reason to act. A pair without a handshake has given a second sign. */
+  /**
+   * Whether unanswered probes are a reason to act. On a fallback path, the failed WireGuard handshake is a second sign.
+   */
   get isConclusive(): boolean {
     return !this.#mayLackIcmp || this.path.isFallback;
   }

@@ -1,7 +1,8 @@
 /**
  * Resets the TCP connections from and to tasks that are gone without closing them, as after a power loss. The other end
- * would wait for an answer, or keep a lock, for hours. The kernel's connection tracking knows these connections: they
- * are still established. host/network/resets-table.ts says how they are reset.
+ * would wait for a response, or keep a lock, for hours. The kernel's connection tracking still lists these connections
+ * as established. Each remaining socket gets a "tickle", a segment that provokes an ACK, and a rule answers that ACK
+ * with a reset (host/network/resets-table.ts).
  */
 import { pause, type Clock, type Millis } from '../../../lib/clock.js';
 import { messageOf } from '../../../lib/errors.js';
@@ -22,7 +23,10 @@ import {
   type HalfOpen,
 } from '../../../host/network/resets-table.js';
 
-/** The wait for the answers to a round. A socket of Linux answers one tickle in 500 ms (tcp_invalid_ratelimit). */
+/**
+ * How long to wait for the ACKs after a round of tickles. A Linux socket answers one tickle per 500 ms
+ * (tcp_invalid_ratelimit).
+ */
 const ROUND: Millis = 600;
 
 export interface ResetsOptions {
@@ -51,7 +55,10 @@ export class Resets {
     for (const address of addresses) this.#pending.add(address);
     return this.#passes.ask();
   }
-  /** Finishes what is due, since the next process may not know of it, but waits for no distant client. */
+  /**
+   * Finishes the pending resets, since the next process may not know of them, but no longer waits for the ACKs of
+   * distant clients.
+   */
   stop(): Promise<void> {
     this.#stop.abort();
     return this.#passes.settled();
@@ -63,7 +70,7 @@ export class Resets {
     this.#pending.clear();
     try {
       const flows = await establishedFlows(commands, new Set(addresses.map(canonicalAddress)));
-      // Asked after the listing, so that no listed connection is that of a new owner.
+      // Checked after the listing, so that no listed connection belongs to a new owner of the address.
       const gone = new Set(addresses.filter(isEnded).map(canonicalAddress));
       const sockets = flows.flatMap((flow) => halfOpenOf(flow, gone) ?? []);
       if (sockets.length === 0) return;

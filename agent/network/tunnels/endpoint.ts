@@ -1,6 +1,7 @@
 /**
- * Finds the endpoint at which a peer answers. WireGuard itself follows a peer to wherever its last authentic packet came
- * from, so an endpoint that works is left alone. While the peer is silent, its candidates take turns. Pure.
+ * Finds the WireGuard endpoint (address and port) at which a peer responds. WireGuard itself follows a peer to wherever
+ * its last authentic packet came from, so an endpoint that works is left alone. While the peer is silent, its candidate
+ * addresses are tried in turn. Pure.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { canonicalAddress } from '../../../lib/ip.js';
@@ -8,22 +9,22 @@ import type { NetworkPeer } from '../../../proto/gen/swarm/v1/NetworkPeer.js';
 import { formatAddr } from '../../../proto/rpc/address.js';
 import type { WireguardPeer } from '../wireguard.js';
 
-/** WireGuard repeats a handshake after a little more than 5 s, so each candidate gets one. */
+/** WireGuard repeats a handshake after a little more than 5 s, so each candidate gets one handshake. */
 export const ATTEMPT_MS: Millis = 6_000;
-/** WireGuard answers data within 10 s. */
+/** WireGuard replies to data within 10 s. */
 const ANSWERED_WITHIN: Millis = 15_000;
-/** Keepalives get no answer. This is more than all of them between two handshakes. */
+/** Keepalives get no reply. This is more than the size of all keepalives between two handshakes. */
 const KEEPALIVE_BYTES = 400;
 
 export interface Search {
   /** The peer's addresses, beginning with the one that it announces. */
   candidates: readonly string[];
-  /** How many candidates were tried before the present one, and when that got its turn. */
+  /** How many candidates were tried before the current one, and when the current attempt began. */
   attempt: number;
   attemptAt: Millis;
-  /** WireGuard's counters when the peer was last heard. */
+  /** WireGuard's byte counters when data last arrived from the peer. */
   heard: Pick<WireguardPeer, 'received' | 'sent'>;
-  /** Since when the peer owes an answer. */
+  /** Since when data was sent to the peer without a reply. */
   askedAt: Millis | undefined;
   isConnected: boolean;
 }
@@ -31,7 +32,7 @@ export interface Search {
 export interface SearchFacts {
   peer: Pick<NetworkPeer, 'addr' | 'other_addrs' | 'encryption'>;
   port: number;
-  /** Undefined: the device does not have the peer. */
+  /** The peer's state on the WireGuard device. Undefined if the device does not have the peer. */
   found: WireguardPeer | undefined;
   now: Millis;
 }
@@ -53,14 +54,15 @@ export function nextEndpoint(last: Search | undefined, facts: SearchFacts): { se
   const isConnected = hasHandshake && now - (askedAt ?? now) < ANSWERED_WITHIN;
   const search = { ...last, candidates, askedAt, isConnected };
   if (isConnected || now - last.attemptAt < ATTEMPT_MS) return { search, endpoint };
-  // An idle peer answers nowhere. When it returns, the address that its administrator chose must come first.
+  // An idle peer, which uses no encryption, responds at no address. When it returns, the address that its administrator
+  // chose must be tried first.
   const attempt = peer.encryption === 'idle' ? 0 : last.attempt + 1;
   return { search: { ...search, attempt, attemptAt: now }, endpoint: candidate(attempt) };
 }
 
 /**
- * Returns the candidate that replaces the endpoint, if the managers report a move. Behind NAT, this node cannot wait
- * for a packet from the new address, because its router would drop that.
+ * Returns the index of the candidate that replaces the endpoint, if the managers report that the peer has moved. Behind
+ * NAT, this node cannot wait for a packet from the new address, because its router would drop that.
  */
 function movedTo(before: readonly string[], now: readonly string[], endpoint: string): number | undefined {
   if (before[0] !== now[0]) return 0;
@@ -71,6 +73,6 @@ function movedTo(before: readonly string[], now: readonly string[], endpoint: st
 
 const hostOfEndpoint = (endpoint: string): string => endpoint.replace(/^\[|\]?:\d+$/g, '');
 
-/** Returns the candidate at which the peer answers, unless that is the announced one. */
+/** Returns the candidate at which the peer responds, unless that is the address which the peer announces. */
 export const detourOf = ({ candidates, isConnected }: Search, { endpoint }: WireguardPeer): string | undefined =>
   isConnected ? candidates.slice(1).find((address) => address === hostOfEndpoint(endpoint)) : undefined;

@@ -1,4 +1,7 @@
-/** Judges this node's end of the tunnels by its devices. Pure. */
+/**
+ * Derives the state of this node's end of the WireGuard tunnels from its devices: `idle` if encryption is off, `unable`
+ * with a problem, or `ready` with the addresses at which peers can try to reach the node. Pure.
+ */
 import { addressPart } from '../../../lib/ip.js';
 import { limits } from '../../../lib/limits.js';
 import { hasBothTransports, modeOf } from '../../../model/network/encryption.js';

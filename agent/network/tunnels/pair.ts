@@ -1,6 +1,6 @@
 /**
- * Decides whether this node and a peer use their tunnel or plain VXLAN, while the swarm encrypts all networks. Both
- * sides decide alone, from the same handshake. Pure.
+ * Decides whether this node and a peer (a "pair") use their WireGuard tunnel or plain VXLAN, while the swarm encrypts
+ * all networks. Both sides decide alone, from the same handshake. Pure.
  *
  *     new ─────────────── handshake ────────────────► encrypted
  *      └─ no handshake ─► plain ─ handshake ─► switching ─┘
@@ -10,8 +10,8 @@ import { limits } from '../../../lib/limits.js';
 import type { EncryptionMode, EncryptionState } from '../../../model/network/encryption.js';
 
 /**
- * Only a `plain` pair sends plain VXLAN, so a `new` one leaks nothing while it waits. A `switching` one still accepts
- * it, because the peer may notice the handshake later.
+ * Only a `plain` pair sends plain VXLAN, so a `new` pair leaks nothing while it waits. A `switching` pair still accepts
+ * plain VXLAN, because the peer may notice the handshake later.
  */
 export const PAIR_STAGES = ['new', 'plain', 'switching', 'encrypted'] as const;
 export type PairStage = (typeof PAIR_STAGES)[number];
@@ -21,7 +21,7 @@ export const hasHadTunnel = (stage: PairStage): boolean => stage === 'switching'
 export interface PairFacts {
   mode: Exclude<EncryptionMode, 'off'>;
   states: readonly [own: EncryptionState, peer: EncryptionState];
-  /** Whether the peer answers in the tunnel. */
+  /** Whether the peer responds in the tunnel. */
   isConnected: boolean;
   /** For how long neither the stage nor the states have changed. */
   age: Millis;

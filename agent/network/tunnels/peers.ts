@@ -1,4 +1,4 @@
-/** Plans the peers of the WireGuard device. Pure. */
+/** Plans the peers of this node's WireGuard device: their endpoints, allowed addresses and keepalives. Pure. */
 import type { Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { tunnelAddressOf } from '../../../model/network/encryption.js';
@@ -11,7 +11,7 @@ const KEEPALIVE_SECONDS = '25';
 
 export interface PeersFacts {
   device: TunnelState;
-  /** By the peer's key. */
+  /** The state of the search for each peer's endpoint, by the peer's public key. */
   searches: ReadonlyMap<string, Search>;
   isBehindNat: boolean;
   now: Millis;
@@ -32,7 +32,7 @@ export function planPeers(peers: Iterable<NetworkPeer>, { device, searches, isBe
     const { search, endpoint } = nextEndpoint(searches.get(key), { peer, port: device.port, found, now });
     plan.searches.set(key, search);
     const allowed = `${tunnelAddressOf(key)}/128`;
-    // A keepalive also begins the handshake, for which a pair on plain VXLAN has no other cause.
+    // A keepalive also triggers the handshake. Two nodes on plain VXLAN have no other traffic that would.
     const keepalive = keepsAllAlive || (peer.encryption === 'ready' && !search.isConnected) ? KEEPALIVE_SECONDS : 'off';
     const words = [
       ...(found?.endpoint === endpoint ? [] : ['endpoint', endpoint]),

@@ -1,6 +1,9 @@
 /**
- * This node's tunnels to its peers. Reads the WireGuard device, carries out the plan for its peers (peers.ts), and
- * advances each pair (pair.ts). WireGuard announces no handshake, so it is polled: often only while one is expected.
+ * Manages this node's WireGuard tunnels to its peers. It reads the device, applies the plan for the device's peers
+ * (peers.ts), and advances the stage of each pair of nodes, from plain VXLAN to the tunnel (pair.ts). A "detour" is a
+ * peer that responds at another address than it announces.
+ *
+ * WireGuard does not announce handshakes, so the device is polled, and frequently only while a handshake is expected.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
@@ -38,9 +41,9 @@ export class Tunnels {
   #ownEnd = IDLE;
   #plainPeers: string[] = [];
   #detours: TunnelDetour[] = [];
-  /** By the peer's key. */
+  /** The state of the search for each peer's endpoint, by the peer's public key. */
   #searches: ReadonlyMap<string, Search> = new Map();
-  /** By node id: a pair's stage and states, and since when it has had them. */
+  /** By the peer's node id: the pair's stage and both nodes' encryption states, and since when they are unchanged. */
   readonly #situations = new Map<string, { situation: string; since: Millis }>();
   #isDue = true;
   #cancelPoll: Cancel = () => undefined;
@@ -79,7 +82,7 @@ export class Tunnels {
     this.#isDue = true;
   }
 
-  /** Does nothing unless something is due. Throws COMMAND_FAILED, and then stays due. */
+  /** Does nothing unless a reconcile is due. Throws COMMAND_FAILED, in which case it stays due. */
   async reconcile(): Promise<void> {
     if (!this.#isDue) return;
     this.#isDue = false;

@@ -1,5 +1,5 @@
 /**
- * Reads files on the host of an engine, wherever that is: here, in a virtual machine or remote. Their folders are
+ * Reads files on the host of an engine, wherever that is: here, in a virtual machine or remote. The files' folders are
  * mounted read-only in a container that never starts, and the engine sends them as it does for `docker cp`.
  */
 import { randomBytes } from 'node:crypto';
@@ -8,16 +8,22 @@ import type { EngineClient } from '../../../engine/client.js';
 import { createPlaceholder, removePlaceholder } from '../../../engine/placeholders.js';
 import { swarmError } from '../../../lib/errors.js';
 
-/** Paths begin with the name of a folder. Read one answer at a time: the engine locks the container for each. */
+/**
+ * Each path begins with the name of a mounted folder. Read one response at a time: the engine locks the container for
+ * each.
+ */
 export interface HostFiles {
   file(path: string): AsyncIterable<Buffer>;
-  /** Yields all that is in the folder. Names begin with that of the folder. */
+  /** Yields all entries in the folder, recursively. Each entry's name begins with the folder's name. */
   tree(folder: string): AsyncGenerator<TarEntry>;
 }
 
 const MOUNTS = '/.swarm-layers';
 
-/** `folders`: paths on the host, by the names that they get. The engine refuses a missing one, and creates none. */
+/**
+ * `folders` maps a name of the caller's choice to a path on the host. The engine rejects a missing path, and does not
+ * create it.
+ */
 export async function withHostFiles<Result>(
   engine: EngineClient,
   { image, folders }: { image: string; folders: Readonly<Record<string, string>> },

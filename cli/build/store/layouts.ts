@@ -1,4 +1,7 @@
-/** Where the image stores keep the parts of an image. No engine promises that, so each part must match its digest. */
+/**
+ * The on-disk layouts of Docker's image stores (overlay2 and containerd). No engine guarantees a layout, so everything
+ * that is read is verified against its digest.
+ */
 import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { buffer, json } from 'node:stream/consumers';
@@ -8,14 +11,17 @@ import type { Inspected } from '../../containers/node-images.js';
 import type { HostFiles } from './host-files.js';
 import { reassembled } from './tar-split.js';
 
-/** Of GET /info. */
+/** The relevant fields of `GET /info`. */
 export interface StoreInfo {
   DockerRootDir?: string;
   Driver?: string;
   DriverStatus?: string[][] | null;
 }
 
-/** The same bytes as in an export. Each stream breaks at its end with ARCHIVE_UNREADABLE if they are not. */
+/**
+ * Streams with the same bytes as in an export. A stream whose digest does not match fails at its end with
+ * ARCHIVE_UNREADABLE.
+ */
 export interface Parts {
   config: AsyncIterable<Buffer>;
   layer(index: number): AsyncIterable<Buffer>;
@@ -26,12 +32,12 @@ export interface Layout {
   open(files: HostFiles): Parts | Promise<Parts>;
 }
 
-/** Returns the layouts that the engine may have. `wanted`: the indexes of the layers that will be read. */
+/** Returns the layouts that the engine may have. `layerIndexes` are the layers that will be read. */
 export function layoutsOf(info: StoreInfo, image: Inspected, wanted: readonly number[]): Layout[] {
   const { DockerRootDir: root, Driver, DriverStatus } = info;
   if (root === undefined) return [];
   if (DriverStatus?.flat().includes('io.containerd.snapshotter.v1')) {
-    // The API does not tell whose containerd it is: the engine's own, the system's, or that of Docker Desktop.
+    // The API does not say which containerd the engine uses: its own, the system's, or Docker Desktop's.
     const roots = [`${root}/containerd/daemon`, '/var/lib/containerd', '/var/lib/desktop-containerd/daemon'];
     return roots.map((one) => containerd(one, image));
   }
@@ -83,7 +89,7 @@ function containerd(root: string, { Id, Architecture }: Inspected): Layout {
 
 const pathOf = (digest: string): string => digest.replace(':', '/');
 
-/** As the OCI image specification defines it for a layer and those below. */
+/** The chain id of a layer and the layers below it, as the OCI image specification defines it. */
 const chainId = (ids: readonly string[]): string =>
   ids.reduce((below, id) => `sha256:${createHash('sha256').update(`${below} ${id}`).digest('hex')}`);
 

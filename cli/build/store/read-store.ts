@@ -1,4 +1,4 @@
-/** Reads single layers from the image store of an engine, whose API exports only whole images. */
+/** Reads single layers from an engine's image store, because the engine's API exports only whole images. */
 import { text } from 'node:stream/consumers';
 import type { EngineClient } from '../../../engine/client.js';
 import { layersIn } from '../../../engine/images/content-digest.js';
@@ -16,7 +16,7 @@ export interface ImageConfig {
 
 export interface Reading {
   config: ImageConfig;
-  /** At least the wanted layers, by their diff ids. */
+  /** Contains at least the wanted layers, keyed by diff id. */
   layers: Map<string, Spooled>;
 }
 
@@ -48,7 +48,10 @@ export async function readStore(
   return undefined;
 }
 
-/** An engine may forbid mounts, or keep its files in another way. If it is broken, the export reports that. */
+/**
+ * Ignores the error, so that the caller exports the image: an engine may forbid mounts, or use another layout. If the
+ * engine is broken, the export reports that.
+ */
 function leaveToExport(error: unknown): undefined {
   if (hasCode(error, 'FILE_UNWRITABLE')) throw error;
 }

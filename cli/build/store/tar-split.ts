@@ -1,6 +1,6 @@
 /**
- * Puts a layer together again, byte for byte. The classic image store keeps its files unpacked, and all other bytes of
- * its tar file in the format of github.com/vbatts/tar-split.
+ * Reassembles a layer's tar file, byte for byte. The classic image store keeps a layer's files unpacked, and all other
+ * bytes of the tar file in the format of github.com/vbatts/tar-split.
  */
 import { posix } from 'node:path';
 import { TYPES, type TarEntry } from '../../../engine/archives/tar-entries.js';
@@ -18,13 +18,16 @@ type Line =
 const inLayer = (name: string): string => posix.join('/', name);
 const withoutFolder = (name: string): string => inLayer(name.slice(name.indexOf('/') + 1));
 
-/** `tree`: the folder with the layer's files, in any order. Throws ARCHIVE_UNREADABLE if one is missing. */
+/** `tree` yields the layer's unpacked files, in any order. Throws ARCHIVE_UNREADABLE if a file is missing. */
 export async function* reassembled(
   split: AsyncIterable<Buffer>,
   tree: AsyncGenerator<TarEntry>,
 ): AsyncGenerator<Buffer> {
   const spool = new Spool();
-  /** Files that came before their turn. Builders write a layer in nearly the order in which engines read a folder. */
+  /**
+   * Files that arrived before they were needed. There are few: builders write a layer in nearly the order in which
+   * engines read a folder.
+   */
   const early = new Map<string, Spooled | undefined>();
   async function contentOf(wanted: string): Promise<AsyncIterable<Buffer>> {
     for (;;) {
@@ -47,7 +50,7 @@ export async function* reassembled(
         yield* await contentOf(inLayer(name.toString('latin1')));
       }
     }
-    while (!(await tree.next()).done); // so that the connection serves the next request
+    while (!(await tree.next()).done); // drains the response, so the connection is reusable
   } finally {
     await Promise.all([tree.return(undefined), spool.close()]);
   }

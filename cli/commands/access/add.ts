@@ -1,3 +1,4 @@
+/** `swarm access add`: issues a client certificate with a role. */
 import { resolve } from 'node:path';
 import { millisToNanos } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
@@ -16,7 +17,7 @@ interface Options extends RightsOptions {
   out?: string;
 }
 
-/** The key is generated here. The managers only sign the request. */
+/** The private key is generated locally. The managers only sign the certificate request. */
 export const addCommand: AddCommand = (command, app) => {
   withStackFlags(command)
     .argument('<name>', 'who uses it, such as "ci". The timeline shows this name')

@@ -1,4 +1,4 @@
-/** A client's certificate as the files that Docker's clients read. */
+/** Writes a client certificate as the files that Docker's clients read. */
 import { X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -17,10 +17,10 @@ export async function writeCertificate(folder: string, files: Omit<Credentials, 
   for (const [file, part] of Object.entries(FILES)) await writePrivateFile(join(folder, file), files[part]);
 }
 
-/** Returns the docker command that makes a context of the folder. `manager`: "host:port". */
+/** Returns the docker command that creates a Docker context from the files in `folder`. `manager` is "host:port". */
 export function dockerContextCommand(name: string, manager: string, folder: string): string {
   const paths = Object.entries(FILES).map(([file, part]) => `${part}=${basename(folder)}/${file}`);
-  // The docker command reads the value as a line of CSV.
+  // The docker command parses the value as a CSV line.
   const line = [`host=tcp://${manager}`, ...paths]
     .map((field) => (/[",\n]/.test(field) ? `"${field.replaceAll('"', '""')}"` : field))
     .join();
@@ -38,8 +38,8 @@ function refuseForeign(folder: string, root: string): void {
 }
 
 /**
- * Returns the swarm's id, from the subject of the root certificate. "swarm api revoke" does not change it. Returns
- * undefined if this is not a certificate.
+ * Returns the subject of a root certificate, which contains the swarm's id and is not changed by "swarm api revoke".
+ * Returns undefined if the input is not a certificate.
  */
 function swarmOf(root: Uint8Array | string): string | undefined {
   try {

@@ -1,3 +1,7 @@
+/**
+ * `swarm access ls`: lists grants. A grant is the name, role and expiry of a certificate, a sign-in to the web UI or a
+ * sign-in link.
+ */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { humanDuration, naturalOrder } from '../../../lib/human.js';
 import { roleOf } from '../../../model/access/roles.js';
@@ -6,6 +10,7 @@ import { renderList, type Column } from '../../render/list.js';
 import { exact } from '../../render/visible.js';
 import { listFormat, type AddCommand, type ListOptions } from '../shared.js';
 
+/** For calls that change grants: names the command to run if a call's outcome is unknown. */
 export const SHOWN_BY = { shownBy: 'swarm access ls' };
 
 export const KINDS: Readonly<Record<Grant['credential'], string>> = {

@@ -1,4 +1,4 @@
-/** The flags that say what a holder may do. */
+/** The flags that set what the holder of a certificate or sign-in may do: --role, --stack and --share. */
 import type { Command } from 'commander';
 import { ROLES } from '../../../lib/roles.js';
 import { checkRights } from '../../../model/access/grants.js';
@@ -17,7 +17,7 @@ export interface RightsOptions {
 
 export const ROLE_HELP = '"view" reads. "deploy" also changes the stacks of --stack. "admin" is root on every node';
 
-/** Adds all flags but --role, whose default differs between commands. */
+/** Adds --stack and --share. Each command adds --role itself, because its default differs between commands. */
 export const withStackFlags = (command: Command): Command =>
   command
     .option(
@@ -43,7 +43,7 @@ const namesIn = (values: readonly string[]): string[] => [
   ...new Set(values.flatMap((value) => value.split(',')).map((name) => name.trim())),
 ];
 
-/** Returns "the role deploy for shop". */
+/** Returns text such as "the role deploy for shop". */
 export const inWords = ({ role, stacks }: Rights): string =>
   `the role ${role}${stacks.length > 0 ? ` for ${stacks.join(', ')}` : ''}`;
 

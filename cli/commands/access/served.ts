@@ -1,24 +1,27 @@
-/** Where the managers serve their API over the network. */
+/** Finds the addresses at which the managers serve the Docker API over the network. */
 import { servedAt } from '../../../model/node/served-at.js';
 import { formatAddr, parseAddr } from '../../../proto/rpc/address.js';
 import type { Node } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { unary } from '../../call.js';
 
-/** Docker's default port with TLS. All examples for --api use it. */
+/** Docker's default TLS port. All examples for --api use this port. */
 const USUAL_PORT = 2376;
 
 export interface Served {
-  /** "host:port", the manager that was asked first. If none serves it: where they usually would. */
+  /**
+   * Each is "host:port", beginning with the connected manager. If no manager serves the API, these are the managers'
+   * addresses with the default port.
+   */
   addresses: [string, ...string[]];
-  /** A line for the user if no manager serves it, else "". */
+  /** A line for the user if no manager serves the API, else "". */
   warning: string;
 }
 
 export async function whereServed(app: App): Promise<Served> {
   const { node_id: here, advertise_addr: own } = await unary(app.local, 'GetStatus', {});
   const { nodes } = await app.cluster.listNodes({});
-  // Credentials last longer than a manager is down.
+  // Managers that are down are listed too, but last: credentials outlive an outage.
   const [up, down] = [nodes.filter(isReady), nodes.filter((node) => !isReady(node)).map(asIfReady)];
   const [first, ...others] = servedAt([...up, ...down], 'docker_api', here).map(formatAddr);
   if (first !== undefined) return { addresses: [first, ...others], warning: '' };
@@ -31,7 +34,10 @@ export async function whereServed(app: App): Promise<Served> {
   };
 }
 
-/** Whether all managers say where they serve the API. Those of earlier versions do not, nor pass it on. */
+/**
+ * Whether all managers run this version. Earlier versions neither report where they serve the API, nor pass on what
+ * other managers report.
+ */
 const areUpToDate = (nodes: readonly Node[], { io }: App): boolean =>
   nodes.every(({ manager_status, description }) => !manager_status || description?.swarm_version === io.version);
 

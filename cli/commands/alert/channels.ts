@@ -2,6 +2,7 @@ import type { AlertChannel } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { naturalOrder } from '../../../lib/human.js';
 
+/** An alert channel, with the number of messages that wait for delivery. */
 export type ListedChannel = AlertChannel & { waiting: number };
 
 export async function listChannels({ cluster }: App): Promise<ListedChannel[]> {

@@ -3,7 +3,10 @@ import { silencedText } from '../../../model/health/muting.js';
 import { parseDuration } from '../../flags/units.js';
 import type { AddCommand } from '../shared.js';
 
-/** An empty operand is more likely a variable that is not set than a request to silence everything. */
+/**
+ * Returns "" for the whole cluster. Rejects an empty operand, which is more likely an unset shell variable than a
+ * request to silence everything.
+ */
 export function targetOf([target]: readonly string[]): string {
   if (target?.trim() === '')
     throw swarmError('MISSING_FIELD', { field: 'name', expected: 'a service, stack or node, or no operand at all' });

@@ -12,7 +12,7 @@ interface Options {
   days: string;
 }
 
-/** The key is generated here and never leaves this host. The managers only sign the request. */
+/** The private key is generated locally and never leaves this host. The managers only sign the certificate request. */
 export const addCommand: AddCommand = (command, app) => {
   command
     .argument('<name>', 'who uses it, such as "laptop"')

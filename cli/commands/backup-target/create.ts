@@ -53,7 +53,7 @@ async function askPassword(io: Io): Promise<string> {
   const password = (await io.readSecret('Password that encrypts the backups: ')).trim();
   if (password === '')
     throw swarmError('USAGE', { why: 'a target needs a password: use --password-file, or set RESTIC_PASSWORD' });
-  // A typing error would show only when the swarm is lost.
+  // Ask twice, because a typo would be noticed only when the swarm is lost.
   const { isTyped } = await io.terminal();
   if (isTyped && (await io.readSecret('The same again: ')).trim() !== password)
     throw swarmError('USAGE', { why: 'the two passwords differ' });

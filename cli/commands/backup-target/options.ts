@@ -1,4 +1,7 @@
-/** The flags that `target create` and `target update` share. Secrets are never arguments, which `ps` would show. */
+/**
+ * The flags that `volume target create` and `volume target update` share. A backup target is a place that stores
+ * backups: S3, SFTP or a folder. Secrets come from files and never from arguments, which `ps` would show.
+ */
 import type { Command } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -25,7 +28,7 @@ export interface TargetOptions {
   node?: string;
 }
 
-/** For calls in which a node runs restic. */
+/** For calls that are slow because a node runs restic against the target. */
 export const THROUGH_NODE = { timeoutMs: limits.backup_answer_ms, notice: 'Waiting for a node to reach the target.' };
 
 export const addNodeOption = (command: Command): Command =>
@@ -51,7 +54,7 @@ export const addTargetOptions = (command: Command): Command =>
     )
     .option('--managers-keep <list>', 'Retention of these backups, such as "daily=7,weekly=4"');
 
-/** Returns the fields that the flags change. An empty name of a file clears its field. */
+/** Returns the fields of the specification that the flags set. An empty file name clears its field. */
 export function settingsOf(io: Io, options: TargetOptions): Partial<BackupTargetSpec> {
   const { knownHostsFile, caFile, region, image, managersSchedule, managersKeep } = options;
   const textOf = (file: string): string => (file === '' ? '' : io.readFile(file));
@@ -77,7 +80,7 @@ function parseKeep(text: string): BackupRetention | null {
   return makeBackupRetention(Object.fromEntries(counts));
 }
 
-/** Returns the credentials from files, and the missing ones from `env`. Those that neither has are "". */
+/** Reads each credential from its file, or else from `env`. A credential that is in neither is "". */
 export async function credentialsOf(io: Io, options: TargetOptions, env: Io['env']): Promise<BackupCredentials> {
   const { accessKeyIdFile, secretAccessKeyFile, sshKeyFile } = options;
   const passwordFile = options.passwordFile ?? (env['RESTIC_PASSWORD_FILE'] || undefined);
@@ -98,22 +101,22 @@ export async function credentialsOf(io: Io, options: TargetOptions, env: Io['env
   };
 }
 
-/** restic drops the white space around the password in a file too. */
+/** Trims white space, as restic does with a password file. */
 async function readSecret(io: Io, file: string): Promise<string> {
   const secret = (file === '-' ? await io.readStdin() : io.readFile(file)).trim();
   if (secret === '') throw usage(`${file === '-' ? 'stdin' : file} is empty`);
   return secret;
 }
 
-/** Returns "" without the flag. */
+/** Returns "" if --recovery-key-file is not given. */
 export async function recoveryKeyOf({ io, cluster }: App, { recoveryKeyFile: file }: TargetOptions): Promise<string> {
   if (file === undefined) return '';
-  // An older manager would ignore it.
+  // An older manager would silently ignore the key.
   checkLevel(await cluster.getCluster({}), { name: '--recovery-key-file', level: BACKUP_SETS_LEVEL });
   return readSecret(io, file);
 }
 
-/** Returns the variables that concern a target at this address. Keys for Amazon may be there for another purpose. */
+/** Returns the environment without the AWS keys, unless the target is S3: the keys may be set for another purpose. */
 export function environmentFor({ env }: Io, address: string): Io['env'] {
   return /^\s*s3:/i.test(address) ? env : { ...env, AWS_ACCESS_KEY_ID: '', AWS_SECRET_ACCESS_KEY: '' };
 }

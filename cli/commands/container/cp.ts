@@ -75,7 +75,7 @@ interface Inner {
   path: string;
 }
 
-/** A path that begins with "/" or "." always belongs to this host, as in Docker. */
+/** Parses TASK:PATH or a local path. As in Docker, an operand that begins with "/" or "." is always a local path. */
 function spotOf(text: string): Inner | { path: string } {
   const at = text.indexOf(':');
   return at < 1 || /^[./]/.test(text) ? { path: text } : { task: text.slice(0, at), path: text.slice(at + 1) || '/' };

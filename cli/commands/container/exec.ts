@@ -53,6 +53,7 @@ export const addCommand: AddCommand = (command, app) => {
     );
 };
 
+/** A running container, and the client that reaches the engine of its node. */
 export interface Session {
   app: App;
   engine: NodeEngine;

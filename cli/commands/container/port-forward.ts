@@ -16,7 +16,7 @@ interface Forwarded {
   there: number;
 }
 
-/** How long a connection waits for the next task if the last one has ended. */
+/** Together these limit how long a new connection waits for a replacement after the task has exited. */
 const TRIES = 40;
 const PAUSE: Millis = 500;
 
@@ -49,13 +49,13 @@ async function forward(app: App, target: Target, ports: readonly Forwarded[], ho
   if (closed !== undefined) throw swarmError('CONTAINER_CLOSED', { task, why: closed });
   const servers = ports.map(({ here, there }) => {
     const server = createServer({ allowHalfOpen: true }, (socket) => {
-      socket.on('error', () => undefined); // its client has closed it
+      socket.on('error', () => undefined); // the client has closed the connection
       target.connect(socket, there).catch((error: unknown) => {
         app.io.err(`${messageOf(error)}\n`);
         socket.destroy();
       });
     });
-    // Waits for each server right after `listen`, because one may fail while the next one starts.
+    // Subscribe right after `listen`, because one server may fail while the next one starts.
     return { server, there, begun: once(server.listen({ host, port: here }), 'listening') };
   });
   const [failed] = (await Promise.allSettled(servers.map(({ begun }) => begun))).filter(isRejected);
@@ -75,7 +75,7 @@ async function forward(app: App, target: Target, ports: readonly Forwarded[], ho
 
 const isRejected = (one: PromiseSettledResult<unknown>): one is PromiseRejectedResult => one.status === 'rejected';
 
-/** The task that new connections go to. */
+/** Tracks the task that new connections go to, and switches to its replacement. */
 class Target {
   readonly #app: App;
   readonly #ref: string;
@@ -109,7 +109,7 @@ class Target {
         stream.on('error', () => socket.destroy());
         stream.on('close', () => socket.destroy());
         socket.on('close', () => stream.destroy());
-        // The client may have left before the stream was open.
+        // The client may have disconnected before the stream was open.
         if (socket.destroyed) stream.destroy();
         else socket.pipe(stream).pipe(socket);
         return;

@@ -1,3 +1,4 @@
+/** `swarm run`: runs a command in a one-off task with a service's settings, attached to this terminal. */
 import { Option } from 'commander';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
@@ -26,7 +27,10 @@ interface Options {
   workdir?: string;
 }
 
-/** The engine always has such keys. Its own begin with Ctrl-P, which consoles need for their history. */
+/**
+ * The engine always has detach keys. Its default keys begin with Ctrl-P, which interactive consoles need for their
+ * history.
+ */
 const ESCAPE_KEYS = 'ctrl-],ctrl-]';
 
 const HELP = `
@@ -60,7 +64,7 @@ export const addCommand: AddCommand = (command, app) => {
         .default('auto'),
     )
     .option('-w, --workdir <dir>', 'Working directory inside the container')
-    // People type these for "docker run". Both always hold.
+    // Accepted because people are used to them from "docker run". Both are always in effect.
     .addOption(new Option('-i, --interactive').hideHelp())
     .addOption(new Option('--rm').hideHelp())
     .addHelpText('after', HELP)
@@ -87,7 +91,10 @@ export const addCommand: AddCommand = (command, app) => {
     );
 };
 
-/** All after the service is the command, which may be a flag for its entrypoint. One of ours is surely a mistake. */
+/**
+ * Everything after the service is the command, which may begin with a flag for the entrypoint. A flag of `swarm run` in
+ * that position is certainly a mistake, and is rejected.
+ */
 function commandIn(words: string[], flags: readonly Option[]): string[] {
   const [first = '', ...rest] = words;
   if (first === '--') return rest;
@@ -97,7 +104,7 @@ function commandIn(words: string[], flags: readonly Option[]): string[] {
 }
 
 async function create(app: App, request: PrepareRunRequestInput): Promise<Task> {
-  // A task whose answer was lost never starts, so the call may be repeated.
+  // If the response is lost, the prepared task never starts, so the call is safe to repeat.
   const { task, read_only, writers, is_earlier_version } = await app.cluster
     .prepareRun(request, { readsOnly: true })
     .catch((error: unknown) => {
@@ -129,14 +136,14 @@ async function attend(app: App, run: Run, terminal: Terminal): Promise<ExitCode>
     tty: prepared.spec.container_spec.tty,
     takesInput: true,
     detachKeys: ESCAPE_KEYS,
-    // A container has no terminal before its start.
+    // A container has no terminal to resize until it has started.
     onSize: async ({ rows: h, columns: w }) => {
       await run.until((task) => task.status.state === 'running' || isOver(task));
       await engine.post(place, 'resize', { query: { h, w } });
     },
     clock: app.io.clock,
   });
-  // Nothing ends the stream of a container that never starts, or whose node is lost.
+  // The stream would never end by itself if the container never starts, or if its node is lost.
   void run.until(isCutOff).then(
     () => stream.destroy(),
     () => stream.destroy(),
@@ -150,7 +157,7 @@ async function attend(app: App, run: Run, terminal: Terminal): Promise<ExitCode>
       { cause },
     );
   if (!run.isInterrupted && !isOver(run.task)) {
-    // A broken connection also looks like an end.
+    // A broken connection also ends the stream, so check that the container has really exited.
     const { State } = await engine.get<{ State: { Running: boolean } }>(place, 'json').catch((error: unknown) => {
       throw lost(error);
     });
@@ -166,7 +173,7 @@ async function attend(app: App, run: Run, terminal: Terminal): Promise<ExitCode>
   return programCode(code);
 }
 
-/** Whether the task will have no further output that its user waits for. */
+/** Whether the task was stopped or could not start, so that no more output is worth waiting for. */
 const isCutOff = ({ status, desired_state }: Task): boolean =>
   desired_state === 'shutdown' ||
   status.state === 'shutdown' ||

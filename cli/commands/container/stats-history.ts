@@ -1,4 +1,4 @@
-/** `swarm stats --since`: the resource history. */
+/** `swarm stats --since`: shows the history of resource usage. */
 import { parseTime } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import type { App } from '../../app.js';
@@ -17,7 +17,7 @@ export interface HistoryOptions {
 }
 
 const WIDTH_DEFAULT = 80;
-/** A day in minutes, with room for its rounded beginning. */
+/** One point for each minute of a day, plus a margin because the start time is rounded. */
 const JSON_POINTS = 1_500;
 
 export async function showHistory(app: App, refs: readonly string[], options: HistoryOptions): Promise<void> {

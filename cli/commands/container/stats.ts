@@ -22,16 +22,14 @@ interface Options extends HistoryOptions {
 
 interface Row {
   place: Place;
-  /** Undefined if the node has not answered yet, or the container has ended. */
+  /** Undefined if the node has not responded yet, or the container has exited. */
   usage: Usage | undefined;
 }
 
 const REDRAW: Millis = 1_000;
 /** How often to list the tasks again. */
 const RELIST: Millis = 5_000;
-/**
- * Timeout of one sample. A container that its engine cannot reach, for example because its disk hangs, never answers.
- */
+/** The stats request never returns for a container that its engine cannot reach, for example because its disk hangs. */
 const SILENCE_MAX: Millis = 20_000;
 
 const shown = (show: (usage: Usage) => string) => (row: Row) => (row.usage ? show(row.usage) : '--');
@@ -108,7 +106,7 @@ async function once(app: App, refs: readonly string[], options: Options): Promis
   app.io.out(exact(draw(looked, options)));
 }
 
-/** The container has ended or does not answer, or its node is unreachable. Its line shows "--". */
+/** Used if the container has exited or does not respond, or its node is unreachable. The row then shows "--". */
 const unknown = (): undefined => undefined;
 
 async function follow(app: App, refs: readonly string[], options: Options): Promise<ExitCode> {
@@ -134,7 +132,7 @@ async function follow(app: App, refs: readonly string[], options: Options): Prom
       if (display) display.show(text.trimEnd().split('\n'));
       else app.io.out(exact(text));
     }
-    return exitCodes.done; // as in Docker: Ctrl-C is the only way to end it
+    return exitCodes.done; // as in Docker: Ctrl-C is the normal way to exit
   } finally {
     forget();
     for (const { end } of rows.values()) end(); // an open stream would keep this process running

@@ -1,4 +1,7 @@
-/** What `context create` and `context update` share. */
+/**
+ * The operands and flags that `context create` and `context update` share. A context is a named list of managers'
+ * addresses, with optional credentials.
+ */
 import type { Command } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
 import { decodeCredentials, encodeCredentials, type Credentials } from '../../../model/access/credentials.js';
@@ -24,7 +27,10 @@ export const addSettings = (command: Command): Command =>
     )
     .option('--description <text>', 'Description of the context');
 
-/** Returns `before` with what is given. Without any address, it takes those in the credentials. */
+/**
+ * Returns `current` with the given addresses and flags applied. If there is no address at all, uses the addresses in
+ * the credentials.
+ */
 export async function withSettings(
   io: Io,
   before: Context,

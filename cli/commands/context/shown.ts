@@ -1,4 +1,4 @@
-/** Contexts as `ls` and `inspect` show them: without their credentials. */
+/** Contexts as `context ls` and `context inspect` show them: without their credentials. */
 import { SwarmError } from '../../../lib/errors.js';
 import type { App } from '../../app.js';
 import { DEFAULT_HOST } from '../../connect.js';
@@ -9,13 +9,13 @@ export interface Shown {
   Description: string;
   Hosts: string[];
   HasCredentials: boolean;
-  /** Whether commands use it now. */
+  /** Whether commands currently use this context. */
   Current: boolean;
 }
 
 const LOCAL: Context = { description: 'The daemon on this host', hosts: [DEFAULT_HOST] };
 
-/** Throws as `Contexts.get` does. */
+/** Throws CONTEXT_NOT_FOUND, or FILE_UNREADABLE for a damaged file. */
 export function shown(app: App, name: string): Shown {
   const { description, hosts, credentials } = name === LOCAL_CONTEXT ? LOCAL : new Contexts(app.io.env).get(name);
   return {
@@ -27,7 +27,10 @@ export function shown(app: App, name: string): Shown {
   };
 }
 
-/** Returns undefined if the addresses come from elsewhere, or are wrong: these commands must work to repair that. */
+/**
+ * Returns undefined if the daemon's address does not come from a context, or is invalid. Does not throw then, because
+ * the context commands are needed to repair an invalid setting.
+ */
 export function contextInUse(app: App): string | undefined {
   try {
     return app.target.context;

@@ -6,10 +6,11 @@ import type { Io } from '../../app.js';
 import { bool, list, text, type Flag } from '../../flags/define.js';
 import { parseDuration, parseWord } from '../../flags/units.js';
 
+/** What the flags modify: the zone's specification, and where to read its credential from. */
 export interface Draft {
   spec: DnsZoneSpec;
   io: Io;
-  /** "-": stdin. */
+  /** "-" means stdin. */
   credentialFile?: string;
 }
 

@@ -1,3 +1,7 @@
+/**
+ * `swarm dns take`: lets the swarm manage a DNS name that already has records, after showing which records it will
+ * replace.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { zoneOf } from '../../../model/dns/names.js';
 import { normalHost } from '../../../model/route/syntax.js';

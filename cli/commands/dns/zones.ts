@@ -7,7 +7,10 @@ export type Zones = AnswerOf<'listDnsZones'>;
 const WAIT: Millis = 30_000;
 const POLL: Millis = 250;
 
-/** Waits for the leader, but not for ever. Returns the zones as they are then. */
+/**
+ * Polls the DNS zones until the leader's work satisfies `isDone`, or until the timeout. Returns the latest state in
+ * both cases.
+ */
 export async function zonesWhen(app: App, isDone: (listed: Zones) => boolean): Promise<Zones> {
   const { clock } = app.io;
   for (const end = clock.monotonic() + WAIT; ; await sleep(clock, POLL)) {

@@ -82,8 +82,8 @@ Example: remove images without a container that were created more than a week ag
 type Filters = Readonly<Record<string, string[]>>;
 
 /**
- * Returns the requests for each node. Earlier versions of a built image keep their tags, so engines do not count them
- * as dangling.
+ * Returns the prune requests to send to each node. Built images need a second pass: their earlier versions keep their
+ * tags, so engines do not count them as dangling.
  */
 function passesOf(
   all: boolean,
@@ -98,7 +98,7 @@ function passesOf(
   ];
 }
 
-/** Returns the short ids of those images that the node has. The names of a few hundred would not fit into a request. */
+/** Returns the short ids of the `images` that the node has. A few hundred full names would not fit into a request. */
 async function idsOn(engine: NodeEngine, node: Spot, images: readonly string[]): Promise<string[]> {
   const ids = new Set<string>();
   for (const image of images) {
@@ -112,10 +112,7 @@ async function idsOn(engine: NodeEngine, node: Spot, images: readonly string[]):
   return [...ids];
 }
 
-/**
- * Returns the images that no node can pull again: those of services with --pull never, before and after their last
- * update.
- */
+/** Returns the images that no node can pull again: the current and previous images of services with "--pull never". */
 async function unpulled({ cluster }: App): Promise<Set<string>> {
   const { services } = await cluster.listServices({});
   const specs = services.flatMap(({ service }) => [service?.spec, service?.previous_spec]);

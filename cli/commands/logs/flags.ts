@@ -57,18 +57,21 @@ lines are sorted by time, and the exit code is 1 if some could not be read.`;
 
 export interface LogQuery {
   follow: boolean;
-  /** -1: all. */
+  /** -1 means all lines. */
   tail: number;
   filter: LogFilter;
   matches: Pattern;
-  /** Whether it is about the lines that the nodes keep. */
+  /**
+   * Whether the query reads the logs that the nodes store, which include removed tasks, rather than the containers' own
+   * logs.
+   */
   isKept: boolean;
 }
 
-/** Flags that choose lines, by their names in `LogFlags`. */
+/** Flags that filter lines, by their names in `LogFlags`. */
 const CHOOSING = ['since', 'until', 'grep', 'requests'] as const;
 
-/** Throws INVALID_FIELD, LOG_PATTERN_INVALID, and errors for flags that do not go together. */
+/** Throws INVALID_FIELD, LOG_PATTERN_INVALID, and errors for conflicting flags. */
 export async function parseLogQuery(io: Io, flags: LogFlags): Promise<LogQuery> {
   const { grep = [], follow = false, ignoreCase = false, requests = false, purge = false } = flags;
   if (ignoreCase && grep.length === 0) throw swarmError('FLAG_ALONE', { flag: '--ignore-case', other: '--grep' });
@@ -79,7 +82,7 @@ export async function parseLogQuery(io: Io, flags: LogFlags): Promise<LogQuery> 
     const instead = 'a purge deletes all lines of a service up to now';
     throw swarmError('FLAG_OUT_OF_PLACE', { flag: `--${other}`, other: '--purge', instead });
   }
-  // Each by itself first, since "(a" and "b)" would be valid together.
+  // Validate each pattern separately first, since "(a" and "b)" would be valid once joined.
   for (const pattern of grep.length > 1 ? grep : []) await compilePattern({ pattern, ignore_case: false });
   const pattern = grep.length > 1 ? grep.map((each) => `(?:${each})`).join('|') : (grep[0] ?? '');
   const filter = { ...parsePeriod(io, flags), pattern, ignore_case: ignoreCase, stdout: true, stderr: true, requests };

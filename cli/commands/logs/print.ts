@@ -1,4 +1,6 @@
-/** The way from the managers to the output: first the lines that the nodes keep, then those of the containers. */
+/**
+ * Prints logs from two sources: first the lines that the nodes store (a search), then the live logs of the containers.
+ */
 import { MINUTE, parseTime, rfc3339, sleep, type Millis } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { periodOf } from '../../../model/logs/filter.js';
@@ -12,7 +14,10 @@ import type { LogFlags, LogQuery } from './flags.js';
 import { printerFor, type LogSource, type Printer } from './printer.js';
 import { KeptLines } from './search.js';
 
-/** What follows a search begins this much before it, since the clocks of nodes differ from ours. */
+/**
+ * A query that follows up on a search starts this much earlier than the search did, since the nodes' clocks differ from
+ * the local clock.
+ */
 const OVERLAP: Millis = MINUTE;
 const ASK_EVERY: Millis = 1_000;
 
@@ -24,7 +29,7 @@ interface Job {
   signal: AbortSignal;
 }
 
-/** Prints the past sorted by time, and with --follow the later lines as they arrive. */
+/** Prints the existing lines sorted by time, and with --follow the later lines as they arrive. */
 export async function printLogs(app: App, source: LogSource, asked: LogQuery, flags: LogFlags): Promise<ExitCode> {
   const { io } = app;
   const printer = await printerFor(app, source, flags);
@@ -60,13 +65,13 @@ async function printKept(job: Job): Promise<void> {
   app.io.err(filter.requests ? 'No requests found. A route logs them only with "log=true".\n' : 'No lines found.\n');
 }
 
-/** Returns the query for what has come since a search began. */
+/** Returns the query for the lines that were written since a search started. */
 function continued(query: LogQuery, begunAt: Millis): LogQuery {
   const since = rfc3339(Math.max(begunAt - OVERLAP, parseTime(query.filter.since) || 0));
   return { ...query, tail: -1, filter: { ...query.filter, since } };
 }
 
-/** No stream has the requests of routes, so this searches again and again. */
+/** The access logs of routes cannot be streamed, so this polls with repeated searches. */
 async function followRequests({ app, query, signal }: Job, kept: KeptLines, begunAt: Millis): Promise<void> {
   const { clock } = app.io;
   const end = parseTime(query.filter.until) || Infinity;
@@ -82,14 +87,14 @@ async function followRequests({ app, query, signal }: Job, kept: KeptLines, begu
   }
 }
 
-/** It can only read the containers that exist. */
+/** Fallback for an older manager, which cannot search stored logs and can only read the logs of existing containers. */
 function printWithOldManager(job: Job): Promise<void> {
   const { app, source, query } = job;
   const { pattern, until, requests } = query.filter;
   const isNew = pattern !== '' || until !== '';
   if (!source.live) throw swarmError('NO_KEPT_LOGS', { what: 'the lines of what was removed' });
   if (requests) throw swarmError('NO_KEPT_LOGS', { what: '--requests' });
-  // Engines count their tail before we filter.
+  // Engines apply the tail before this command filters, so the count would be wrong.
   if (isNew && query.tail > 0) throw swarmError('NO_KEPT_LOGS', { what: '--tail with --grep or --until' });
   if (isNew) app.io.err('Note: the manager runs an older version, so only containers that still exist are searched\n');
   return printLive(job);

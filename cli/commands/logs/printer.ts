@@ -1,3 +1,4 @@
+/** Prints log lines with the names of their tasks and nodes, and tracks whether any lines were missing. */
 import type { Millis } from '../../../lib/clock.js';
 import type { LogLine } from '../../../proto/gen/swarm/v1/LogLine.js';
 import type { LogOrigin } from '../../../proto/gen/swarm/v1/LogOrigin.js';
@@ -11,35 +12,35 @@ import { asLines } from '../../render/visible.js';
 import { nodeNames } from '../shared.js';
 import type { LogFlags } from './flags.js';
 
-/** Whose lines a command shows. */
+/** The stack, service or task whose logs a command shows. */
 export interface LogSource {
   scope: LogScope;
-  /** Undefined if it has been removed. */
+  /** Undefined if the target has been removed. */
   live:
     | undefined
     | {
         selector: Pick<ServiceLogsRequestInput, 'ref' | 'stack'>;
-        /** The tasks that it has at the beginning. */
+        /** The target's tasks when the command starts. */
         tasks: readonly Task[];
-        /** Returns the tasks that it has by now. */
+        /** Returns the target's current tasks. */
         listTasks: () => Promise<Task[]>;
       };
+  /** Creates the function that formats the prefix of each line, which names the line's task and node. */
   marker: (format: LogFormat, known: readonly LineOrigin[]) => Marker;
 }
 
 export interface Printer {
-  /** Looks up tasks that started later when their first line arrives. */
+  /** Prints lines. A task that started after the command is looked up when its first line arrives. */
   print(lines: readonly LogLine[]): Promise<void>;
-  /** Learns the names of tasks that the cluster may have forgotten. */
+  /** Records the names of tasks that the cluster may already have removed. */
   learn(origins: readonly LogOrigin[]): void;
-  /** Says why lines are missing. */
+  /** Prints why some lines are missing. */
   lack(reason: string): void;
   nodeName(id: string): string;
-  /** False after `lack`. */
+  /** False once `reportMissing` has been called. */
   readonly isWhole: boolean;
 }
 
-/** How long to wait after a failed lookup of a task. */
 const LOOK_PAUSE: Millis = 10_000;
 
 export async function printerFor(app: App, { live, marker: markerFor }: LogSource, flags: LogFlags): Promise<Printer> {
@@ -49,7 +50,7 @@ export async function printerFor(app: App, { live, marker: markerFor }: LogSourc
   const known = live?.tasks ?? [];
   const tasks = new Map<string, LineOrigin['task']>(known.map((task) => [task.id, task]));
   const { timestamps = false, raw = false, trunc } = flags;
-  // The requests of a node's proxy belong to no task.
+  // The access log lines of a node's proxy belong to no task.
   const format: LogFormat = { timestamps, raw, trunc, taskIds: flags.taskIds && !flags.requests };
   const originOf = (id: string, nodeId: string): LineOrigin => ({ id, task: tasks.get(id), node: nodeName(nodeId) });
   const marker = markerFor(
@@ -57,7 +58,7 @@ export async function printerFor(app: App, { live, marker: markerFor }: LogSourc
     known.map(({ id, node_id }) => originOf(id, node_id)),
   );
   let lookFrom = -Infinity;
-  /** Without its name, the lines of a task show its id. */
+  /** If the lookup fails, lines show their task's id instead of its name. */
   const lookUp = async (): Promise<void> => {
     if (!live || io.clock.monotonic() < lookFrom) return;
     try {

@@ -1,4 +1,4 @@
-/** `--purge`: deletes what the nodes keep of services, and says what remains. */
+/** `logs --purge`: deletes the log lines that the nodes store for services, and explains which copies remain. */
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { someOf } from '../../../lib/some-of.js';
@@ -9,7 +9,7 @@ import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { asLines } from '../../render/visible.js';
 import { confirm } from '../shared.js';
 
-/** `tasks`: those that the services still have. */
+/** `tasks` are the tasks that the services still have. */
 export async function purgeLogs(
   app: App,
   { names, tasks, force }: { names: string[]; tasks: readonly Task[]; force: boolean },

@@ -1,4 +1,7 @@
-/** Finds what the cluster no longer has: by the timeline, or else by the lines that it has left. */
+/**
+ * Finds services and tasks that have been removed: in the timeline (the cluster's event history), or else by their
+ * stored log lines.
+ */
 import { DAY, parseTime } from '../../../lib/clock.js';
 import { hasCode } from '../../../lib/errors.js';
 import type { LogOrigin } from '../../../proto/gen/swarm/v1/LogOrigin.js';
@@ -21,23 +24,26 @@ export const scopeOf = (some: Partial<LogScope>): LogScope => ({
 });
 
 const REMOVED_MAX = 1000;
-/** A worker may not read the timeline, and a manager may have none. */
+/** A worker is not allowed to read the timeline, and a manager may have no timeline. */
 const NO_TIMELINE = ['UNIMPLEMENTED', 'ROLE_REFUSED', 'NOT_A_MANAGER', 'HISTORY_UNAVAILABLE'] as const;
 
-/** Returns the latest first. */
+/** Returns the most recent removal first. */
 export async function removedServices({ cluster }: App): Promise<RemovedService[]> {
   const found: RemovedService[] = [];
   try {
     for await (const { entries } of cluster.stream('Timeline', { types: ['service.removed'], limit: REMOVED_MAX }))
       for (const { subject, service, stack, time } of entries)
-        if (subject) found.push({ id: subject.id, name: service, stack, time }); // a gap has no subject
+        if (subject) found.push({ id: subject.id, name: service, stack, time }); // gap entries have no subject
   } catch (error) {
     if (!NO_TIMELINE.some((code) => hasCode(error, code))) throw error;
   }
   return found.reverse();
 }
 
-/** Returns a task of the scope of which a node has a line. If there is none, it names the nodes that did not answer. */
+/**
+ * Returns any task in `scope` for which a node stores a log line. If there is no such task, prints which nodes did not
+ * respond.
+ */
 export async function anyOrigin(app: App, scope: LogScope): Promise<LogOrigin | undefined> {
   const request = { scope, filter: { stdout: true, stderr: true }, newest_first: true, limit: 1 };
   const origins: LogOrigin[] = [];
@@ -54,7 +60,7 @@ export async function anyOrigin(app: App, scope: LogScope): Promise<LogOrigin | 
   return origins[0];
 }
 
-/** Returns the end of an error's message. `command` makes the command from its flag. */
+/** Returns a suffix for an error message. `buildCommand` returns the command to suggest, given its `--since` flag. */
 export function removedHint({ io }: App, { time }: RemovedService, command: (flag: string) => string): string {
   const at = parseTime(time);
   const days = Math.max(0, Math.round((io.clock.now() - at) / DAY)) + 1;

@@ -1,4 +1,4 @@
-/** Prints the lines that the nodes keep. */
+/** Searches and prints the log lines that the nodes store. */
 import { parseTime } from '../../../lib/clock.js';
 import type { Zone } from '../../../lib/time-zone.js';
 import type { Stamp } from '../../../lib/log-stamp.js';
@@ -13,12 +13,12 @@ import { asLines } from '../../render/visible.js';
 import type { LogQuery } from './flags.js';
 import type { Printer } from './printer.js';
 
-/** It can search again and again, and prints each line and each remark once. */
+/** A search that can be run repeatedly. Each line and each note is printed only once. */
 export class KeptLines {
   readonly #app: App;
   readonly #scope: LogScope;
   readonly #printer: Printer;
-  /** The time of the last line that was printed of each task. */
+  /** The timestamp of the last printed line of each task. */
   readonly #last = new Map<string, Stamp>();
   readonly #said = new Set<string>();
 
@@ -32,7 +32,7 @@ export class KeptLines {
     return this.#last.size > 0;
   }
 
-  /** Returns a test for the lines that come after those that were printed up to now. */
+  /** Returns a predicate that accepts only lines that are newer than the lines printed so far. */
   laterLines(): (line: LogLine) => boolean {
     const last = new Map(this.#last);
     return (line) => !last.has(keyOf(line)) || line.timestamp > (last.get(keyOf(line)) ?? '');
@@ -44,7 +44,7 @@ export class KeptLines {
     const isNew = this.laterLines();
     const show = async (lines: LogLine[]): Promise<void> => {
       for (const line of lines) this.#last.set(keyOf(line), line.timestamp);
-      if (tail !== 0) await this.#printer.print(lines); // with 0, only the position counts
+      if (tail !== 0) await this.#printer.print(lines); // with 0, only record the position
     };
     const newestFirst: LogLine[][] = [];
     for await (const response of this.#app.cluster.stream('SearchLogs', request, signal)) {
@@ -60,7 +60,7 @@ export class KeptLines {
     const { io } = this.#app;
     const isNews = (text: string): boolean => !this.#said.has(text) && Boolean(this.#said.add(text));
     for (const { message } of missing) if (isNews(message)) this.#printer.lack(message);
-    // Asking again would not fill a gap, so it does not fail the command.
+    // A retry would not fill a gap, so a gap does not fail the command.
     const losses = gaps.map((gap) => gapText(gap, this.#printer.nodeName(gap.node_id), zoneOf(io)));
     for (const note of [...losses, ...notes].filter(isNews)) io.err(asLines([`Note: ${note}`]));
   }

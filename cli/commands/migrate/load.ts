@@ -1,3 +1,4 @@
+/** `swarm migrate load`: recreates in this swarm the objects that `swarm migrate save` has read from a Docker Swarm. */
 import { Option } from 'commander';
 import { messageOf, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -79,7 +80,7 @@ const DONE: Readonly<Record<Step['kind'], string>> = {
 
 const cellsOf = ({ kind, name, details }: Step): string[] => [kind, name, details];
 
-/** Returns the steps in an order in which each one finds what it needs. */
+/** Returns the steps in dependency order. */
 function stepsOf(app: App, plan: MigrationPlan, options: Options): Step[] {
   const { cluster } = app;
   return [
@@ -115,7 +116,7 @@ function stepsOf(app: App, plan: MigrationPlan, options: Options): Step[] {
   ];
 }
 
-/** Adds the ids that objects have in this swarm, and the user's credentials. */
+/** Fills in the ids that secrets and configs have in this swarm, and the user's registry credentials. */
 async function completed(app: App, spec: ServiceSpec, { withRegistryAuth }: Options): Promise<ServiceSpec> {
   await resolveReferences(app, spec);
   const container = spec.task_template.container_spec;
@@ -124,7 +125,7 @@ async function completed(app: App, spec: ServiceSpec, { withRegistryAuth }: Opti
   return spec;
 }
 
-/** Reports steps that fail, and continues with the next. */
+/** Reports each step that fails, and continues with the next step. */
 async function perform(app: App, steps: readonly Step[], flags: WaitFlags): Promise<ExitCode> {
   const services: { id: string; name: string }[] = [];
   let failed = 0;

@@ -71,7 +71,7 @@ Example:
     );
 };
 
-/** Tries to load the file, and tells the user the result. */
+/** Loads the saved data into a temporary in-memory swarm, and prints the result. Returns whether the trial passed. */
 async function wouldLoad(io: Io, { swarm, setup }: Reading): Promise<boolean> {
   try {
     const { passed, report } = await tryLoad(io, swarm, setup);
@@ -109,7 +109,7 @@ async function read(app: App, addr: string, image: string): Promise<Reading> {
   }
 }
 
-/** Tasks see only the result of a secret with a template or a driver, not its data. */
+/** For a secret with a template or a driver, tasks see only the resulting value, not the stored data. */
 const isReadable = ({ Spec }: DockerPayload): boolean => !Spec.Templating && !Spec.Driver;
 
 function contents({ services, networks, secrets, configs, nodes }: DockerSwarm): string {

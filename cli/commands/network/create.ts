@@ -103,7 +103,7 @@ function networkSpec(name: string, options: Options): NetworkSpecInput {
   };
 }
 
-/** Collects a flag that may be repeated, and may contain several values with commas between them. */
+/** Collects the values of a flag that may be repeated, and whose value may be a comma-separated list. */
 function collectCommas(value: string, before: string[] | undefined): string[] {
   return [...(before ?? []), ...value.split(',')];
 }

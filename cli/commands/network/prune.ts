@@ -44,7 +44,9 @@ export const addCommand: AddCommand = (command, app) => {
   }
 };
 
-/** Converts Docker's filters `until`, `label` and `label!`. They never match the routing mesh's network. */
+/**
+ * Converts Docker's filters `until`, `label` and `label!` into a predicate, which never matches the ingress network.
+ */
 function parsePruneFilters(texts: readonly string[], now: Millis): (network: Network) => boolean {
   const { until, label, 'label!': without, ...others } = parseFilters(texts);
   const [unknown] = Object.keys(others);
@@ -64,7 +66,7 @@ function parsePruneFilters(texts: readonly string[], now: Millis): (network: Net
     !(without?.values ?? []).some((wanted) => has(network, wanted));
 }
 
-/** Parses a time, seconds since 1970, or a duration before now. */
+/** Parses a timestamp, Unix seconds, or a duration before now. */
 function parseUntil(text: string, now: Millis): Millis {
   const ago = parseDuration(text);
   if (/^\d+(\.\d+)?$/.test(text)) return Number(text) * 1000;

@@ -1,3 +1,4 @@
+/** `swarm node add`: installs swarm-ts on hosts over SSH, and joins them to the swarm. */
 import { isIP } from 'node:net';
 import { Command, Option } from 'commander';
 import { must } from '../../../lib/assert.js';
@@ -64,7 +65,8 @@ async function add(app: App, hosts: Hosts, addresses: string[], options: Options
   const view = await viewOf(app.cluster);
   const strangers: Host[] = [];
   const members: Node[] = [];
-  // All hosts are checked before one changes: two managers are worse than one or three. ssh may ask at each login.
+  // Check all hosts before changing any, because stopping halfway could leave two managers, which is worse than one or
+  // three. The checks are sequential, since ssh may prompt at each login.
   for (const host of addresses.map((address) => hosts.at(address))) {
     const node = await nodeOn(host, view, cluster.id);
     if (!node) {
@@ -101,7 +103,7 @@ async function add(app: App, hosts: Hosts, addresses: string[], options: Options
   await prepare(app, [...jobs, ...ofNodes], options.yes === true);
   await offerProxyPorts(app, strangers, options.yes === true);
 
-  // One by one, because raft changes its members one at a time.
+  // Join sequentially, because raft changes its membership one node at a time.
   for (const host of strangers) {
     const bin = must(bins.get(host), 'a host that is prepared');
     const joining = { role, token: joinTokenOf(cluster, role), manager, flags, bin };
@@ -114,7 +116,10 @@ async function add(app: App, hosts: Hosts, addresses: string[], options: Options
   await testPaths(app, members);
 }
 
-/** Refuses what every host would refuse, and an IP address that only one of several hosts can have. */
+/**
+ * Rejects addresses that are invalid on any host, and a literal IP address if there are several hosts, since only one
+ * host can have it.
+ */
 function checkAddresses(options: Options, hosts: number): void {
   const { advertise_addr, data_path_addr } = addressesOf(options);
   for (const [flag, value] of Object.entries({
@@ -127,7 +132,7 @@ function checkAddresses(options: Options, hosts: number): void {
   }
 }
 
-/** Returns the options that the user has given, as words of a command line. */
+/** Returns the `options` that the user has given, as command-line arguments. */
 function wordsOf(command: Command, options: readonly Option[]): string[] {
   return options.flatMap((option) => {
     const name = option.attributeName();

@@ -1,3 +1,4 @@
+/** The flags of `node update --availability drain`, and the wait until the drained node's tasks run on other nodes. */
 import type { Command } from 'commander';
 import { nanosToMillis, parseTime, rfc3339, type Millis, type Nanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -23,8 +24,8 @@ export interface DrainOptions {
 }
 
 /**
- * How long to wait for tasks beyond the deadline, when they are told to stop, and their grace period. Managers wait for
- * a stopping task until a minute after its grace period.
+ * Extra time to wait after the deadline (when the remaining tasks are told to stop) and the tasks' grace period.
+ * Managers wait for a stopping task until a minute after its grace period.
  */
 const STOP_MS: Millis = 90_000;
 
@@ -39,9 +40,10 @@ export function addDrainOptions(command: Command): Command {
 }
 
 /**
- * Sets the drain deadline from the options, and clears that of an earlier drain. `isAsked`: this call sets the
- * availability. Returns how long tasks may keep running, if the user limits it: the managers count this time by their
- * own clock. The deadline is for managers that cannot do so.
+ * Sets the drain deadline in `spec` from the flags. Without --deadline, clears the deadline of an earlier drain if this
+ * command sets the availability.
+ * Returns the duration of --deadline, if given, which the managers count on their own clock. The absolute deadline in
+ * `spec` is for managers that cannot do so.
  */
 export function applyDrain(
   spec: NodeSpec,
@@ -68,15 +70,15 @@ export const tasksLeftOn = async (app: App, id: string): Promise<Task[]> =>
 interface Drain {
   ref: string;
   id: string;
-  /** Until its deadline, if this command has set one. */
+  /** Time until the drain's deadline, if this command has set a deadline. */
   time: Nanos | undefined;
   /** The node's tasks before the drain. */
   before: readonly Task[];
 }
 
 /**
- * Shows the remaining tasks until all run elsewhere. Throws DRAIN_BLOCKED if some cannot, and DRAIN_ENDED if the node is
- * no longer drained or goes down, or if the deadline has long passed.
+ * Shows the remaining tasks until all run on other nodes. Throws DRAIN_BLOCKED if some tasks cannot move, and
+ * DRAIN_ENDED if the node is no longer drained or goes down, or if the deadline has long passed.
  */
 export async function awaitDrain(app: App, { ref, id, time, before }: Drain): Promise<ExitCode> {
   const { clock } = app.io;

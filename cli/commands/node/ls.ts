@@ -37,7 +37,10 @@ export const addCommand: AddCommand = (command, app) => {
   );
 };
 
-/** No authority sends a mail before a certificate expires, and this is the list that people look at most. */
+/**
+ * Warns here because no certificate authority sends an email before a certificate expires, and `node ls` is the list
+ * that people look at most.
+ */
 async function warnOfCertificates(app: App): Promise<void> {
   const { routes } = await app.cluster.listRoutes({}).catch((error: unknown) => {
     if (!(error instanceof SwarmError)) throw error;
@@ -53,13 +56,13 @@ async function warnOfCertificates(app: App): Promise<void> {
 }
 
 /**
- * Returns the versions and their nodes, or "" if all nodes run the same version. They should differ only during an
- * upgrade.
+ * Lists each version with its nodes, or returns "" if all nodes run the same version. Versions should differ only
+ * during an upgrade.
  */
 function differentVersions(nodes: readonly Node[]): string {
   const byVersion = new Map<string, string[]>();
   for (const node of nodes) {
-    if (!node.description) continue; // has never connected
+    if (!node.description) continue; // the node has never connected
     const version = node.description.swarm_version || 'an earlier one';
     byVersion.set(version, [...(byVersion.get(version) ?? []), nodeName(node)]);
   }

@@ -1,4 +1,7 @@
-/** `node update --move-volumes`. A task keeps running on a drained node while its volume moves. */
+/**
+ * `node update --move-volumes`: moves the local volumes of a drained node to other nodes. A task keeps running on the
+ * drained node while its volume moves.
+ */
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { movableVolumes } from '../../../model/volume/drain-moves.js';
 import { exactRef } from '../../../model/volume/names.js';
@@ -10,7 +13,7 @@ import { contextOf } from '../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { follow, type FollowFlags, type Started } from '../volume/follow.js';
 
-/** Says what the tasks that follow the node's volumes will leave behind. */
+/** Warns about the data that tasks will leave behind when they follow the node's volumes. */
 export async function warnOfMoves(app: App, node: Node): Promise<void> {
   const context = contextOf(app);
   const volumes = boundTo(node, (await movableVolumes(context)).volumes);

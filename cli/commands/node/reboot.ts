@@ -1,3 +1,4 @@
+/** `swarm node reboot`: reboots hosts over SSH, one at a time, moving each host's tasks away first. */
 import { millisToNanos, nanosToMillis, type Millis } from '../../../lib/clock.js';
 import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
 import { capital } from '../../../lib/human.js';
@@ -100,7 +101,10 @@ function timeoutOf(text: string): Millis {
   throw swarmError('INVALID_FIELD', { field: '--timeout', value: text, expected: `1s to ${most / 60_000}m` });
 }
 
-/** The first Ctrl-C lets the command call off a reboot that it has only prepared, and say what is left. */
+/**
+ * Runs the reboots. The first Ctrl-C cancels a reboot that is only prepared, and the command reports which nodes
+ * remain. A second Ctrl-C exits at once.
+ */
 async function interruptibly(
   { io }: App,
   steps: readonly NodeStep[],

@@ -18,7 +18,7 @@ export const addCommand: AddCommand = (command, app) => {
         let isUp = false;
         const warn = (warnings: readonly string[]): void =>
           warnings.forEach((text) => app.io.err(`Warning: ${text}\n`));
-        /** What --force would cost. It follows the errors. */
+        /** For nodes whose removal was refused: what --force would lose. Printed after the errors. */
         const ofRefused: string[] = [];
         const code = await forEach(app, refs, async (ref) => {
           const before = await app.cluster.getNode({ ref });
@@ -39,6 +39,7 @@ export const addCommand: AddCommand = (command, app) => {
     );
 };
 
+/** Returns warnings about the data that is lost with the node, and advice on how to rescue that data first. */
 async function dataOf(app: App, node: Node): Promise<{ warnings: string[]; rescue: string[] }> {
   const context = contextOf(app);
   const facts = await volumeFacts(context);
@@ -50,6 +51,6 @@ async function dataOf(app: App, node: Node): Promise<{ warnings: string[]; rescu
   return { warnings, rescue: rescueAdvice(node, facts) };
 }
 
-/** The managers refuse the agent of a removed node, but the agent does not stop its containers. */
+/** The managers reject the agent of a removed node, but the agent does not stop its containers. */
 const stillRuns = (name: string): string =>
   `node ${name} is still running, and so are its containers. To stop them, run "swarm leave" on that node.`;

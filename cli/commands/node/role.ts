@@ -1,3 +1,4 @@
+/** `node promote` and `node demote`, and the code for changing a node that they share with `node update`. */
 import { Option, type Command } from 'commander';
 import type { Nanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -30,14 +31,14 @@ export function addForceOption(command: Command): Command {
   );
 }
 
-/** Warns of downtime and of tasks that cannot take their data along, and then writes the node's specification. */
+/** Warns about downtime and about tasks whose data would stay behind, and then writes the node's specification. */
 export async function updateNode(
   app: App,
   node: Node,
   spec: NodeSpec,
   { force = false, drainTime }: { force?: boolean; drainTime?: Nanos | undefined },
 ): Promise<void> {
-  // before the update, because tasks leave as soon as it is stored
+  // Forecast before the update, because tasks start to move as soon as the update is stored.
   if (spec.availability === 'drain') announceDowntimes(app, await forecastDrain(contextOf(app), node, drainTime));
   for (const warning of await dataLeftBehind(contextOf(app), node, spec)) app.io.err(`Warning: ${warning}\n`);
   const request = { ref: node.id, version: node.version.index, spec, force };
@@ -50,8 +51,8 @@ export async function updateNode(
 }
 
 /**
- * Waits until the node has its new role. The command ends with 1 if that takes too long, and with 130 after Ctrl-C. The
- * change continues in both cases.
+ * Waits until the node has its new role. The exit code is 1 after a timeout, and 130 after Ctrl-C. The role change
+ * continues in both cases.
  */
 export async function awaitRole(
   app: App,
@@ -61,7 +62,7 @@ export async function awaitRole(
   const end = await waitForRole(app, ref, id, role);
   if (end === 'done') return exitCodes.done;
   if (end === 'late') {
-    // a demotion needs only the others
+    // The node's state matters only for a promotion: the other managers can complete a demotion without the node.
     const { state } = role === 'manager' ? (await app.cluster.getNode({ ref: id })).status : { state: 'ready' };
     throw state === 'ready'
       ? swarmError('ROLE_PENDING', { ref, role })
@@ -72,8 +73,8 @@ export async function awaitRole(
 }
 
 /**
- * Adds `node promote` or `node demote`: `node update --role` for several nodes at once. If a name is not found, no node
- * changes: two managers instead of three are worse than one, because neither may fail.
+ * Adds `node promote` or `node demote`, which are `node update --role` for several nodes. If any name is not found, no
+ * node is changed: ending up with two managers instead of three is worse than having one, because neither may fail.
  */
 function addRoleCommand(command: Command, app: App, role: NodeRole, said: (ref: string) => string): void {
   command.argument('<node...>', '"self", host names, ids or beginnings of ids');
@@ -102,8 +103,8 @@ function addRoleCommand(command: Command, app: App, role: NodeRole, said: (ref: 
 }
 
 /**
- * Returns the names with this host last, because a worker can no longer demote others. `ids`: node ids by the names
- * that the user gave.
+ * Returns the names with the connected node last, because it can no longer demote other nodes once it is a worker.
+ * `ids` maps the names that the user gave to node ids.
  */
 async function withSelfLast(app: App, ids: ReadonlyMap<string, string>): Promise<string[]> {
   const { node_id: self } = await unary(app.local, 'GetStatus', {});

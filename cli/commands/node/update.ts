@@ -68,7 +68,7 @@ export const addCommand: AddCommand = (command, app) => {
         options.wait && roleTaken === exitCodes.done
           ? await awaitDrain(app, { ref, id: node.id, time: drainTime, before })
           : roleTaken;
-      // A script must not go on to remove a host that still has data.
+      // Fail if volumes stay behind, so that a script does not go on to remove a host that still has data.
       if (code === exitCodes.done && plan?.staying.length) throw makeVolumesLeftError(node, plan);
       return code;
     }),

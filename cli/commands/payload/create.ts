@@ -1,3 +1,4 @@
+/** `secret create` and `config create`. "Payload" is the common term for a secret and a config. */
 import { swarmError } from '../../../lib/errors.js';
 import type { Io } from '../../app.js';
 import { collect } from '../../flags/define.js';
@@ -6,9 +7,10 @@ import type { AddCommand } from '../shared.js';
 import type { PayloadKind } from './kind.js';
 
 /**
- * Twice the managers' limit, as in Docker. The managers then refuse data that is too long, and reading a device ends.
+ * Twice the managers' size limit, as in Docker. So the managers still reject data that is too long, but reading from an
+ * endless device terminates.
  */
-const READ_MAX = 2 * 1000 * 1024; // bytes
+const READ_MAX = 2 * 1000 * 1024;
 
 interface Options {
   driver?: string;

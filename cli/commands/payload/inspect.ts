@@ -1,3 +1,4 @@
+/** `secret inspect` and `config inspect`. "Payload" is the common term for a secret and a config. */
 import { renderInspect } from '../../render/inspect.js';
 import { renderPayloadPretty } from '../../render/payload.js';
 import { exact } from '../../render/visible.js';

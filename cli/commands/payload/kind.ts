@@ -1,4 +1,4 @@
-/** Secrets and configs share their commands: both are data under a name, and cannot be changed. */
+/** Secrets and configs ("payloads") share their commands, because both are immutable data under a name. */
 import type { Config, Secret } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import type { listRequest } from '../shared.js';
@@ -13,6 +13,7 @@ export interface PayloadSpec {
   templating: { name: string } | null;
 }
 
+/** The cluster calls for one kind of payload. */
 export interface PayloadKind {
   word: 'secret' | 'config';
   create: (app: App, spec: PayloadSpec) => Promise<Payload>;

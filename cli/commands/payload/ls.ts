@@ -1,3 +1,4 @@
+/** `secret ls` and `config ls`. "Payload" is the common term for a secret and a config. */
 import { naturalOrder } from '../../../lib/human.js';
 import { renderList } from '../../render/list.js';
 import { payloadColumns } from '../../render/payload.js';

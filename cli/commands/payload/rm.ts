@@ -1,3 +1,7 @@
+/**
+ * `secret rm` and `config rm`. Warns if a stored revision uses the secret or config, since a rollback to that revision
+ * will no longer work.
+ */
 import { plural } from '../../../lib/format.js';
 import type { RevisionNumbers } from '../../../proto/gen/swarm/v1/RevisionNumbers.js';
 import { readRevisionNeeds } from '../../../stackfiles/deploy/history.js';

@@ -46,7 +46,7 @@ export const addCommand: AddCommand = (command, app) => {
     );
 };
 
-/** Takes the address of a site too, as a browser shows it. */
+/** Accepts a host name, or a site's URL as a browser shows it. */
 function hostIn(text: string): string {
   const host = text.trim().replace(/^https?:\/\/|\/$/gi, '');
   if (!/[:/]/.test(host)) return normalHost(host);

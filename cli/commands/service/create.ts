@@ -77,7 +77,7 @@ Examples:
       await settleOrder(app, draft, command);
       const context = contextOf(app);
       const isNamed = options.name !== undefined;
-      if (!isNamed) spec.name = await defaultName(context, image); // warnings need it before the service is created
+      if (!isNamed) spec.name = await defaultName(context, image); // warnings need the name before the service exists
       const send = (_: ServiceSpec, consent: DataConsent): Promise<Service> =>
         isNamed
           ? app.cluster.createService({ spec, ...encodeConsent(consent) })
@@ -92,7 +92,7 @@ function emptySpec(image: string, args: string[], options: Options, io: Io): Ser
   return makeServiceSpec({
     name: options.name ?? nameFromImage(image),
     mode: readMode(options),
-    // Docker's create also sends --init=false. The default of the nodes' engines applies only to docker run.
+    // `docker service create` also sends --init=false. The engines' own default applies only to `docker run`.
     task_template: { container_spec: { image: withTag(image), args, env: files, init: false } },
   });
 }

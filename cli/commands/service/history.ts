@@ -51,7 +51,10 @@ Examples:
   );
 };
 
-/** Returns the oldest first. Throws FEATURE_UNAVAILABLE or UNIMPLEMENTED if the cluster keeps no revisions. */
+/**
+ * Returns the service's revisions, oldest first. Throws FEATURE_UNAVAILABLE or UNIMPLEMENTED if the cluster stores no
+ * revisions.
+ */
 export async function listRevisions({ cluster }: App, ref: string): Promise<ServiceRevision[]> {
   return (await cluster.listServiceRevisions({ ref })).revisions;
 }

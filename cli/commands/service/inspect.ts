@@ -37,7 +37,10 @@ export const addCommand: AddCommand = (command, app) => {
     );
 };
 
-/** Scripts read `.RestartPolicy.Window` of any service from this command. The Docker API omits it if it is not set. */
+/**
+ * Always includes `.RestartPolicy.Window`, because scripts read that field of any service from this command. The Docker
+ * API omits the field if it is not set.
+ */
 function withWindow(service: Service): Service {
   const shown = (spec: ServiceSpec): ServiceSpec => {
     const restart_policy = { window: 0, ...(spec.task_template.restart_policy ?? makeRestartPolicy()) };

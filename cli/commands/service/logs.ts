@@ -52,7 +52,7 @@ interface Target extends Omit<LogSource, 'marker'> {
 
 interface Asked {
   isKept: boolean;
-  /** The command. */
+  /** "swarm logs" or "swarm service logs", for hints. */
   called: string;
 }
 
@@ -78,7 +78,7 @@ async function ofService(app: App, { id, spec }: Service): Promise<Target> {
   };
 }
 
-/** A search in "web.2" also covers the tasks that had this name before. */
+/** A search by a name such as "web.2" also covers the earlier tasks of that slot. */
 function ofTask(task: Task, ref: string): Target {
   const { id, service_name, slot } = task;
   const which = slot > 0 && ref === `${service_name}.${slot}` ? { slot } : { task_ids: [id] };
@@ -90,7 +90,10 @@ function ofTask(task: Task, ref: string): Target {
   };
 }
 
-/** `errors`: why it is neither a service nor a task. Throws NOT_FOUND. */
+/**
+ * Looks for a service or task that has been removed. `errors` are the NOT_FOUND errors of the lookups as a service and
+ * as a task. Throws NOT_FOUND.
+ */
 async function findRemoved(app: App, ref: string, { isKept, called }: Asked, errors: unknown[]): Promise<Target> {
   const removed = await removedServices(app);
   const [name = '', ...rest] = ref.split('.');
@@ -110,10 +113,13 @@ async function findRemoved(app: App, ref: string, { isKept, called }: Asked, err
   throw notFound(nameSuggestion(name, others));
 }
 
-/** An id, or as much of it as the commands show. */
+/** Matches a full id, or the shortened id that commands print. */
 const ID = /^[0-9a-z]{12,25}$/;
 
-/** "web", "web.2", "web.2.q1w2e3r4t5y6" as before each line, or the id of a task. */
+/**
+ * Returns the scopes that `ref` could mean. It may be "web", "web.2", "web.2.q1w2e3r4t5y6" (the prefix of log lines),
+ * or a task id.
+ */
 function meaningsOf(ref: string): LogScope[] {
   const [name = '', slot, task] = ref.split('.');
   const service_names = [name];

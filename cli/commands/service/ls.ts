@@ -27,7 +27,7 @@ export const addCommand: AddCommand = (command, app) => {
   );
 };
 
-/** Prints on stderr what the table cannot say. */
+/** Prints notes on stderr about what the table does not show. */
 export async function noteServices(app: App, rows: readonly ServiceRow[], options: ListOptions): Promise<void> {
   const services = rows.map(({ service }) => service);
   noteProblems(app, services, options);
@@ -36,7 +36,7 @@ export async function noteServices(app: App, rows: readonly ServiceRow[], option
   if (withData.length > 0) await (await import('../volume/notes.js')).noteVolumes(app, withData, options);
 }
 
-/** Returns services with their counts, sorted by name. */
+/** Returns services with their task counts, sorted by name. */
 export async function serviceRows(app: App, request: ReturnType<typeof listRequest>): Promise<ServiceRow[]> {
   const { services } = await app.cluster.listServices(request);
   const rows = services.map(({ service, running_tasks, desired_tasks, completed_tasks }) => ({
@@ -49,6 +49,10 @@ export async function serviceRows(app: App, request: ReturnType<typeof listReque
   return withRunningImages(app, rows);
 }
 
+/**
+ * For services whose update is deferred or paused: adds the image that their tasks actually run, if no task runs the
+ * specified image.
+ */
 async function withRunningImages(app: App, rows: ServiceRow[]): Promise<ServiceRow[]> {
   const blocked = rows.filter(({ service }) => isPutOff(service) || isUpdatePaused(service));
   if (blocked.length === 0) return rows;

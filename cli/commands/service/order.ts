@@ -1,4 +1,4 @@
-/** Applies the swarm's default for the update order to a service that flags describe. */
+/** Applies the swarm's default update order (start-first or stop-first) in `service create` and `service update`. */
 import type { Command } from 'commander';
 import {
   canOverlap,
@@ -13,7 +13,10 @@ import { rollout, type Draft } from '../../flags/draft.js';
 
 const PREFIXES = { update_config: 'update', rollback_config: 'rollback' } as const;
 
-/** `before`: the service before this command. Its orders count as chosen, unless they say that they are not. */
+/**
+ * `previous` is the specification before this command. Its orders count as explicitly chosen, unless `order_unset` is
+ * true.
+ */
 export async function settleOrder(app: App, draft: Draft, command: Command, before?: ServiceSpec): Promise<void> {
   const { spec } = draft;
   const cluster = await app.cluster.getCluster({});
@@ -26,7 +29,8 @@ export async function settleOrder(app: App, draft: Draft, command: Command, befo
       Object.assign(rollout(draft, PREFIXES[which]), { order: config.order, order_unset: config.order_unset });
   }
 
-  // The default ends when the user opts out for updates, or when the service gets data.
+  // The start-first default no longer applies once the user chooses stop-first for updates, or once the service has
+  // data.
   if (!before || !suitsStartFirst(before, { cluster })) return;
   const isApart = isGiven('update_config') ? spec.update_config?.order === 'stop_first' : !canOverlap(spec, cluster);
   if (!isApart) return;

@@ -55,9 +55,9 @@ async function idsOf(
 }
 
 /**
- * Adds the caller's credentials for the image's registry, and the image's digest and platforms, as far as the flags
- * request them. If the registry does not answer, nodes use the image that they have or find. The returned warnings say
- * so. Show them only after the service is stored: next to a refusal, they would hide its reason.
+ * Adds the user's registry credentials, and the image's digest and platforms, if the flags request them. If the
+ * registry does not respond, nodes use whichever image they have or can pull, and the returned warnings say so. Print
+ * the warnings only after the service is stored: next to an error, they would obscure its cause.
  */
 export async function prepareImage(
   app: App,

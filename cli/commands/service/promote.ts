@@ -7,7 +7,10 @@ import type { AddCommand } from '../shared.js';
 
 type Meant = Pick<Promotion, 'revision' | 'stack_revision'>;
 
-/** Promotes the canaries of all services, or of none. Without `meant`, it means the versions that were read. */
+/**
+ * Atomically promotes the canaries (trial tasks of a new version) of all `services`, so that their updates continue.
+ * Without `expected`, the promotion applies only to the given versions of the services.
+ */
 export async function promote(app: App, services: readonly Service[], meant: Meant | undefined): Promise<void> {
   const promotions = services.map(({ id, version }) => ({ ref: id, ...(meant ?? { version: version.index }) }));
   const shownBy = `swarm service ps ${services.map(({ spec }) => spec.name).join(' ')}`;

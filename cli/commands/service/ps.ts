@@ -47,7 +47,7 @@ export const addCommand: AddCommand = (command, app) => {
   );
 };
 
-/** Prints the tasks of the services, and what the table does not show about these. */
+/** Prints the tasks of the services, followed by notes about the services that the table does not show. */
 export async function printTasksOf(app: App, services: readonly Service[], options: PsOptions): Promise<void> {
   const service = services.map(({ id }) => id);
   await printTasks(app, await listTasks(app, listRequest(options, { service })), options, !options.filter?.length);
@@ -56,7 +56,7 @@ export async function printTasksOf(app: App, services: readonly Service[], optio
   if (stopped.length > 0 && options.format === undefined && !options.quiet) app.io.err(`${stoppedNote(stopped)}.\n`);
 }
 
-/** `isAll`: the list has all tasks of their services. */
+/** `hasAllTasks`: whether `tasks` contains every task of their services, rather than a filtered subset. */
 export async function printTasks(app: App, tasks: readonly Task[], options: PsOptions, isAll = false): Promise<void> {
   const nodes = await nodeNames(app, options.resolve);
   const rows = taskRows(tasks, { resolve: options.resolve, nodes });

@@ -48,7 +48,9 @@ export const addCommand: AddCommand = (command, app) => {
   );
 };
 
-/** Returns why no task moves. Tasks that an update will replace are not moved, however they are spread. */
+/**
+ * Returns why no task moves. Tasks that an update is about to replace are not moved, however unevenly they are spread.
+ */
 async function whyNothing(app: App, refs: readonly string[]): Promise<string> {
   const services =
     refs.length > 0
@@ -69,7 +71,7 @@ function columnsOf(names: ReadonlyMap<string, string>): Column<TaskMove>[] {
   ];
 }
 
-/** Waits until the tasks have moved. The exit code is 1 if a task had to stay. */
+/** Waits until the tasks have moved. The exit code is 1 if a task could not be moved. */
 async function awaitMoves(app: App, moves: readonly TaskMove[], flags: WaitFlags): Promise<ExitCode> {
   const services = moves.map(({ service_id }) => service_id);
   let seen: MovesSeen = { moved: [], stayed: [], waiting: [] };

@@ -1,4 +1,4 @@
-/** Converts names of networks, which users give, into ids, which specifications contain. */
+/** Resolves the network names that users give to the ids that specifications contain. */
 import { swarmError } from '../../../lib/errors.js';
 import { idSuggestion, nameSuggestion } from '../../../lib/suggestion.js';
 import { isEngineNetwork } from '../../../stackfiles/engine-networks.js';
@@ -31,7 +31,7 @@ export async function resolveNetworks(app: App, { spec, networks, warnings }: Dr
   spec.task_template.networks = attached.sort((a, b) => (a.target < b.target ? -1 : 1));
 }
 
-/** Returns the id for a name, an id, or the beginning of an id. Networks of the engine keep their name. */
+/** Returns the id for a name, an id, or an id prefix. The engine's built-in networks are referenced by name instead. */
 function idOf(ref: string, known: readonly Network[]): string {
   const exact = known.find(({ id }) => id === ref) ?? known.find(({ spec }) => spec.name === ref);
   if (exact) return exact.id;

@@ -36,7 +36,7 @@ interface ScaleRequest {
   replicas: string;
 }
 
-/** Throws USAGE for a wrong specifier, before anything is scaled. */
+/** Parses SERVICE=REPLICAS operands. Throws USAGE for an invalid operand, before anything is scaled. */
 function parseSpecifiers(operands: readonly string[]): ScaleRequest[] {
   return operands.map((text) => {
     const [ref, replicas] = splitPair(text);
@@ -46,7 +46,7 @@ function parseSpecifiers(operands: readonly string[]): ScaleRequest[] {
   });
 }
 
-/** Returns the caller's words with "=" between them: "web 3" becomes "web=3". */
+/** Returns the operands in the correct form, for the error message: "web 3" becomes "web=3". */
 function rightForm(operands: readonly string[]): string {
   const joined = operands.join(' ').replace(/(^| )([^ =]+)(?: ?= ?| )(\d+)(?= |$)/g, '$1$2=$3');
   return joined
@@ -57,8 +57,8 @@ function rightForm(operands: readonly string[]): string {
 }
 
 /**
- * Puts services that stop first, each before those that it depends on. The managers then stop them in this order.
- * Services that do not exist are reported in their turn.
+ * Moves the services that are scaled to 0 to the front, each before the services that it depends on, because the
+ * managers stop them in this order. A service that does not exist is reported later, when it is scaled.
  */
 async function inOrder(app: App, wanted: readonly ScaleRequest[]): Promise<readonly ScaleRequest[]> {
   const stopping = wanted.filter(({ replicas }) => Number(replicas) === 0);

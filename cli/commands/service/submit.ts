@@ -1,3 +1,7 @@
+/**
+ * The last steps of `service create` and `service update`, after the flags have been applied to a draft of the
+ * specification.
+ */
 import { forecastServiceChange } from '../../../model/disruption/forecasts.js';
 import { checkRoutesAvailable } from '../../../model/route/available.js';
 import { withAllRoutes } from '../../../model/route/service-routes.js';
@@ -18,15 +22,18 @@ import { resolveNetworks } from './resolve-networks.js';
 
 interface Submission {
   draft: Draft;
-  /** The service to update. Undefined if the command creates one. */
+  /** The service to update. Undefined if the command creates a service. */
   before?: Service;
   /** Sends the specification, and returns the stored service. */
   send: (spec: ServiceSpec, consent: DataConsent) => Promise<Service>;
-  /** What the command prints instead of the id. */
+  /** The name to print instead of the service's id. */
   ref?: string;
 }
 
-/** Completes a specification to which all flags are applied, sends it, and waits until the service has converged. */
+/**
+ * Resolves the references in the draft, prints warnings, sends the specification, and waits until the service has
+ * converged.
+ */
 export async function submit(
   app: App,
   { draft, before, send, ref }: Submission,
@@ -43,7 +50,8 @@ export async function submit(
   const change = { spec, before: before?.spec ?? null };
   const warnings = await warningsAbout({ services: [change] }, context);
   announceDowntimes(app, await forecastServiceChange(context, change));
-  // A service that is refused takes no port from another program.
+  // Port warnings are printed only after the service is stored, since a rejected service takes no port from another
+  // program.
   const ofPorts = warnings.filter(({ topic }) => topic === 'ports').map(({ text }) => text);
   warn(warnings.filter(({ topic }) => topic !== 'ports').map(({ text }) => text));
   const stored = await runWithConsent(app, flags, (consent) => send(spec, consent));

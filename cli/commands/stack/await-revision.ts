@@ -1,4 +1,7 @@
-/** Waits until the leader has ended a revision of a stack, and its rollback if one follows. */
+/**
+ * Waits for a revision of a stack (one deploy or rollback, which the leader carries out) to finish, and then for the
+ * automatic rollback if one follows.
+ */
 import { parseTime } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
@@ -18,7 +21,7 @@ import { showLastLines } from './last-lines.js';
 
 const WATCHING = 'Checking the responses of the routes, for up to a minute';
 
-/** `deployed`: the specifications that the revision wants, if they are known. */
+/** `deployed` are the desired specifications of the revision, or empty if they are unknown. */
 export async function awaitRevision(
   app: App,
   started: StackRevision,
@@ -53,7 +56,7 @@ export async function awaitRevision(
     return exitCodes.failed;
   };
   if (!revision) return app.fail(swarmError('DEPLOY_SUPERSEDED', { what: `stack ${stack}`, how: 'removed' }));
-  // The leader has made this revision, after a failed deploy.
+  // Without a request id, the leader itself has created this revision, to roll back a failed deploy.
   if (revision.request_id === '')
     app.result.add({ rollback: { revision: number, restores: revision.restores, state: revision.state } });
   if (revision.state === 'superseded')
@@ -76,7 +79,7 @@ export async function awaitRevision(
     await showLastLines(app, deployed, failure);
     if (revision.timeout > 0 && revision.cause === 'deployed')
       io.err(`Nothing is rolled back, and this release may still start. ${await howToEnd(app, stack)}\n`);
-    // The errors of services say more than the revision's message.
+    // If the view has printed errors of services, these say more than the revision's message.
     return fail(`${name} has failed${code === exitCodes.failed ? '' : `: ${revision.message}`}`);
   }
   if (!flags.quiet || revision.request_id === '') io.err(`${successOf(revision)}\n`);
@@ -94,7 +97,9 @@ function notesOn(revision: StackRevision): string[] {
   return revision.cause === 'deployed' && revision.message !== '' ? [`The deploy is ${revision.message}`] : [];
 }
 
-/** Says why the stack's last revision does not count as good, if it has a fault. */
+/**
+ * Warns if the revision has a fault, such as crashes or error responses after its start, and so does not count as good.
+ */
 export async function warnOfFault(app: App, { stack, fault }: StackRevision): Promise<void> {
   if (!fault) return;
   const back = stackWayBack((await readHistory(contextOf(app), stack)).revisions);
@@ -103,7 +108,10 @@ export async function warnOfFault(app: App, { stack, fault }: StackRevision): Pr
   app.warn([`${fault.text}. ${advice}`]);
 }
 
-/** An automatic rollback has no plan that could say which policies of the failed deploy stay. */
+/**
+ * Warns about the policies of the failed deploy that stay in effect. An automatic rollback prints no plan that would
+ * show them.
+ */
 async function warnOfKeptPolicies(app: App, { stack, restores }: StackRevision): Promise<void> {
   const context = contextOf(app);
   const target = (await readHistory(context, stack)).revisions.find(({ number }) => number === restores);

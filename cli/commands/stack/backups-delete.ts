@@ -1,4 +1,4 @@
-/** Carries out `stack backups --delete`. */
+/** `stack backups --delete`: lists what would be deleted, asks for confirmation, and then deletes exactly that. */
 import { swarmError } from '../../../lib/errors.js';
 import { counted } from '../../../lib/format.js';
 import { limits } from '../../../lib/limits.js';

@@ -1,3 +1,6 @@
+/**
+ * `swarm stack backups`: lists or deletes backup sets. A backup set is the backup of a whole stack as of one moment.
+ */
 import { Option } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
 import { STACK_LABEL } from '../../../model/labels.js';
@@ -54,7 +57,7 @@ Lists the sets of all clusters, oldest first. Problems and operations under way 
         const stack = operand === undefined ? '' : checkStackName(operand);
         checkOptions(stack, options);
         if (options.delete) return deleteBackups(app, { stack, target, cluster_id: maker, volumes }, options);
-        // These come first, since the target may be the problem.
+        // Print the status before reading the target, since the target may be the problem.
         if (format === '') io.err(asLines(await stateLines(app, stack)));
         const { sets: all, warnings } = await cluster.listBackupSets({ stack, target }, THROUGH_NODE);
         const sets = all.filter(({ cluster_id }) => cluster_id.startsWith(maker));
@@ -75,7 +78,7 @@ function checkOptions(stack: string, options: Options): void {
     return;
   }
   if (stack === '') throw usage('--delete needs the name of a stack');
-  // An unset variable in a script must not turn into this cluster, or into all targets.
+  // An unset shell variable in a script must not select the default, which is this cluster or all targets.
   for (const flag of ['cluster', 'target'] as const) if (options[flag] === '') throw usage(`--${flag} is empty`);
 }
 

@@ -1,4 +1,4 @@
-/** Carries out the plan of a deploy or a rollback, and shows how it goes. */
+/** Executes the plan of a stack deploy or rollback, and shows its progress. */
 import type { Command } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
@@ -21,7 +21,7 @@ export type DeployFlags = WaitFlags & DeployOptions & { verbose?: boolean };
 export const addDeployOptions = (command: Command): Command =>
   addTimeoutOption(addWaitOptions(command), 'Count it as failed if it is not done after this time, such as 5m');
 
-/** Has the managers check the plan, makes its changes, and waits for the end unless `--detach` is given. */
+/** Has the managers validate the plan, applies it, and waits for the result unless `--detach` is given. */
 export function carryOut(app: App, planned: Planned, flags: DeployFlags): Promise<ExitCode> {
   const { stack, restores, operations } = planned.plan;
   app.result.add({

@@ -17,7 +17,7 @@ import { addPlanOptions, addDetailOptions, type PlanOptions } from './options.js
 import { printPlan } from './plan.js';
 import { readRequest } from './request.js';
 
-/** A deploy must not hang on a slow or odd repository. */
+/** A deploy must not hang on a slow or unusual git repository. */
 const GIT_MS = 5_000;
 
 export const addCommand: AddCommand = (command, app) => {
@@ -78,8 +78,8 @@ Examples:
 };
 
 /**
- * Returns "a1b2c3d Fix the basket" for the git commit that `folder` is at, with "+" after the hash if tracked files
- * differ from it. Returns "" without a repository, or without git.
+ * Returns text such as "a1b2c3d Fix the basket" for the commit that is checked out in `folder`, with "+" after the hash
+ * if tracked files are modified. Returns "" if there is no repository, or git is not installed.
  */
 async function commitOf(io: Io, folder: string): Promise<string> {
   const git = (...args: string[]) =>

@@ -1,4 +1,4 @@
-/** Finds the stack files if the command line names none: those that `docker compose` would use. */
+/** Finds the stack files if the command line names none, by the same rules as `docker compose`. */
 import { dirname, join } from 'node:path';
 import { ORDINARY, OVERRIDES } from '../../../lib/compose-names.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -8,13 +8,13 @@ import type { Io } from '../../app.js';
 
 export interface Found {
   files: string[];
-  /** Env files with their variables. Default: only the .env next to the first stack file. */
+  /** The env files that supply variables to the stack files. Default: only the .env next to the first stack file. */
   envFile?: string[] | undefined;
-  /** The last of `files`, if it is an override file that nobody has named. */
+  /** The last of `files`, if that is an override file that was found automatically. */
   override?: string;
 }
 
-/** `named`: the env files to use instead of `.env`. */
+/** `explicitEnvFiles` replace the default `.env`. */
 export function findFiles(io: Io, named: string[] | undefined, exists: (path: string) => boolean): Found {
   const envFiles = named ?? ['.env'].filter(exists);
   const texts = envFiles.map((name) => ({ name, text: io.readFile(name) }));
@@ -25,7 +25,8 @@ export function findFiles(io: Io, named: string[] | undefined, exists: (path: st
   const [first] = files;
   if (first !== undefined) {
     if (named || variable(io.env, 'COMPOSE_FILE')) return { files };
-    // The .env that names the files also contains variables for them. It has priority over the .env next to them.
+    // The .env that sets COMPOSE_FILE also supplies variables, and takes precedence over the .env next to the stack
+    // files.
     const beside = join(dirname(first), '.env');
     return { files, envFile: [...new Set([...[beside].filter(exists), '.env'])] };
   }
@@ -45,7 +46,7 @@ export function findFiles(io: Io, named: string[] | undefined, exists: (path: st
   return override === undefined ? { files: [file] } : { files: [file, override], override };
 }
 
-/** Returns this folder and all above it, as relative paths: "", "..", "../..". */
+/** Returns the current folder and all its ancestors, as relative paths: "", "..", "../..". */
 export function foldersFrom(cwd: string): string[] {
   const depth = cwd.split('/').filter(Boolean).length;
   return Array.from({ length: depth + 1 }, (_, up) => Array<string>(up).fill('..').join('/'));

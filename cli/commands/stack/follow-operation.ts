@@ -1,4 +1,4 @@
-/** Follows the backup or restore that the leader carries out on a stack. */
+/** Follows a backup or restore of a stack, which the leader runs. */
 import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { stackOperationDoing, stackOperationEnding, suspectSetAdvice } from '../../../model/stack/backup-words.js';
@@ -10,7 +10,10 @@ import { poll, type PollResult } from '../../progress/poll.js';
 import { chooseDisplay } from '../await-services.js';
 import { operationError, operationFields, type FollowFlags } from '../volume/follow.js';
 
-/** Shows progress until the operation has ended, and then its result. After Ctrl-C, it continues. */
+/**
+ * Shows progress until the operation has finished, and then its result. After Ctrl-C, the operation continues in the
+ * background.
+ */
 export async function followOperation(app: App, stack: string, id: string, flags: FollowFlags): Promise<ExitCode> {
   const { io } = app;
   const seen: { result?: StackOperation | undefined } = {};

@@ -1,4 +1,7 @@
-/** Shows why tasks have failed a deploy. Often nobody can ask later: a rollback removes them, and CI has only this. */
+/**
+ * Prints the last log lines of the tasks that made a deploy fail. This is often the only chance to see them: a rollback
+ * removes the tasks, and a CI job has only this output.
+ */
 import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { SwarmError } from '../../../lib/errors.js';
 import { collect } from '../../../lib/listing.js';
@@ -14,13 +17,13 @@ import { asLines } from '../../render/visible.js';
 import { listRequest, listTasks } from '../shared.js';
 
 const LINES = 20;
-/** The deploy has ended, and a node that does not answer must not delay its result for long. */
+/** The deploy has finished, and an unresponsive node must not delay its result for long. */
 const TIMEOUT_MS = 10_000;
 
 export interface Failure {
   /** When the deploy began. */
   since: Millis;
-  /** The name of a service whose tasks ran, but answered badly. */
+  /** The name of a service whose tasks ran, but responded with errors. */
   blamed?: string | undefined;
 }
 
@@ -29,11 +32,11 @@ interface Lines {
   lines: string[];
 }
 
-/** Writes the last lines of one task of each service among `specs` that has failed. Leaves out those that cannot be read. */
+/** Prints the last lines of one task for each failed service in `specs`. Skips a service whose logs cannot be read. */
 export async function showLastLines(app: App, specs: readonly ServiceSpec[], failure: Failure): Promise<void> {
   const read = async (spec: ServiceSpec): Promise<Lines | undefined> =>
     (await unlessRefused(fromTask(app, spec, failure))) ?? (await unlessRefused(fromTimeline(app, spec, failure)));
-  // Side by side, since a rollback is removing them.
+  // Read concurrently, since a rollback may be removing the tasks.
   for (const found of await Promise.all(specs.filter(({ schedule }) => schedule === '').map(read)))
     if (found) app.io.err(asLines([`Last lines of ${found.name}:`, ...found.lines.map((line) => `  ${line}`)]));
 }
@@ -44,7 +47,10 @@ const unlessRefused = (reading: Promise<Lines | undefined>): Promise<Lines | und
     return undefined;
   });
 
-/** Returns the last run of a job, unless that is complete. Of a service: a task that has crashed, or else is not ready. */
+/**
+ * For a job, returns its last run unless that completed. For a service, returns a task that has crashed, or else a task
+ * that is not ready.
+ */
 function culpritOf(tasks: readonly Task[], spec: ServiceSpec, { since, blamed }: Failure): Task | undefined {
   const own = tasks
     .filter((task) => task.service_name === spec.name && isSameTask(task.spec, spec.task_template))
@@ -70,7 +76,7 @@ async function fromTask(app: App, spec: ServiceSpec, failure: Failure): Promise<
   return lines.length > 0 ? { name: taskName(task), lines } : undefined;
 }
 
-/** The rollback of a new service removes its tasks at once. */
+/** Fallback for tasks that are already gone: the rollback of a new service removes its tasks at once. */
 async function fromTimeline(app: App, { name }: ServiceSpec, { since }: Failure): Promise<Lines | undefined> {
   const request = { since: rfc3339(since), subjects: [name], types: ['task.last_lines'] };
   const responses = await readAll(app, (signal) => app.cluster.stream('Timeline', request, signal));
@@ -79,7 +85,7 @@ async function fromTimeline(app: App, { name }: ServiceSpec, { since }: Failure)
   return { name: entry.subject.name, lines: entry.log_lines.slice(-LINES).map((line) => line.trimEnd()) };
 }
 
-/** Returns nothing after a timeout, since the last lines would be missing. */
+/** Returns an empty list after a timeout, since a partial result would lack the last lines. */
 function readAll<Response>({ io }: App, open: (signal: AbortSignal) => AsyncIterable<Response>): Promise<Response[]> {
   return inTime(io.clock, { ms: TIMEOUT_MS }, async (signal) => {
     const responses = await collect(open(signal));

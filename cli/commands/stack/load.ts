@@ -1,3 +1,7 @@
+/**
+ * Finds and loads the stack files (Compose files) for the `stack` commands, and looks up the services of a deployed
+ * stack.
+ */
 import { basename, dirname, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
@@ -17,7 +21,7 @@ import { serviceRows } from '../service/ls.js';
 import { listRequest } from '../shared.js';
 import { findFiles, type Found } from './find-files.js';
 
-/** How much to read of the file of a secret or config: enough to see that it is too large. */
+/** How much of a secret's or config's file to read: just enough to detect that the file is too large. */
 const READ_MAX = limits.config_bytes_max + 1;
 
 export interface FileOptions {
@@ -27,7 +31,7 @@ export interface FileOptions {
   skipInterpolation?: boolean;
 }
 
-/** The help text of the operand of commands that read stack files. */
+/** Help text for the stack operand of commands that read stack files. */
 export const STACK_OPERAND =
   'name of the stack (default: $COMPOSE_PROJECT_NAME, else "name" in the stack files, else the name of their folder)';
 
@@ -46,12 +50,12 @@ export function addFileOptions(command: Command): Command {
     .option('--profile <name>', 'Also include services of this profile. "*" means all', collect);
 }
 
-/** Collects a flag that may contain several paths, with commas between them. */
+/** Collects the values of a flag that may be repeated, and whose value may be a comma-separated list of paths. */
 function collectPaths(value: string, before: string[] | undefined): string[] {
   return [...(before ?? []), ...value.split(',')];
 }
 
-/** Finds and reads the stack files of the command line. */
+/** Finds and reads the stack files that the command line selects, without parsing them. */
 export async function inputOf(
   io: Io,
   options: FileOptions,
@@ -59,7 +63,8 @@ export async function inputOf(
 ): Promise<{ input: LoadInput; workingDir: string; found: Found }> {
   const absolute = (path: string): string => resolve(io.cwd, path);
   const exists = (path: string): boolean => fileExists(io, absolute(path));
-  // Some files, such as a pipe, can be read only once. But the search and several services may need the same file.
+  // Cache the contents: a pipe can be read only once, but the search for stack files and several services may need the
+  // same file.
   const texts = new Map<string, string>();
   const readFile = (path: string): string => {
     const text = texts.get(absolute(path)) ?? io.readFile(path);
@@ -95,7 +100,7 @@ export async function inputOf(
 
 type ReadOptions = FileOptions & { storedOf?: Parameters<typeof loadWithStored>[1] };
 
-/** Loads the stack files of the command line, and prints their warnings on stderr. */
+/** Loads the stack files that the command line selects, and prints their warnings on stderr. */
 export async function readStack(
   io: Io,
   options: ReadOptions,
@@ -115,13 +120,16 @@ export async function readStack(
   }
 }
 
-/** "": the folder gives none. A file such as /dev/fd/63 is a pipe, which is in no project's folder. */
+/**
+ * Returns the stack name that a folder implies, or "" if it implies none. A file such as /dev/fd/63 is a pipe, so its
+ * folder is not a project.
+ */
 export const defaultNameIn = (folder: string): string =>
   /^\/(dev|dev\/fd|proc\/[^/]+\/fd)$/.test(folder) ? '' : stackNameOfFolder(basename(folder));
 
 /**
- * Returns the env files that the environment names instead of `--env-file`, as in docker compose. Returns an empty list
- * if the environment turns `.env` off.
+ * Returns the env files in $COMPOSE_ENV_FILES, which apply without `--env-file`, as in docker compose. Returns an empty
+ * list if $COMPOSE_DISABLE_ENV_FILE turns `.env` off.
  */
 export function envFilesOf(env: Io['env']): string[] | undefined {
   const named = (variable(env, 'COMPOSE_ENV_FILES') ?? '').split(',').filter((path) => path !== '');
@@ -130,8 +138,8 @@ export function envFilesOf(env: Io['env']): string[] | undefined {
 }
 
 /**
- * Returns whether a file exists. One that cannot be read counts, so that reading it reports the reason. A folder called
- * .env does not count: it is a Python environment.
+ * An unreadable file counts as existing, so that reading it reports the reason. A folder called .env does not count: it
+ * is a Python virtual environment.
  */
 export function fileExists(io: Io, path: string): boolean {
   try {
@@ -141,7 +149,7 @@ export function fileExists(io: Io, path: string): boolean {
   }
 }
 
-/** Reads the stack files for a plan or a deploy. `operand`: the name of the stack, if the user gave one. */
+/** Loads the stack files for a plan or a deploy. `operand` is the name of the stack, if the user gave one. */
 export async function loadToDeploy(
   io: Io,
   operand: string | undefined,
@@ -169,7 +177,7 @@ export async function loadToDeploy(
   return { ...loaded, stack: checkStackName(name) };
 }
 
-/** Returns a suggestion of a stack with a similar name, for the end of a message that a stack is empty. */
+/** Returns a suggestion of a stack with a similar name, to append to a "nothing found in stack" message. */
 export async function stackSuggestion(app: App, name: string): Promise<string> {
   const rows = await serviceRows(app, listRequest({}, { label: [STACK_LABEL] }));
   const stacks = countStacks(rows.map(({ service }) => service));

@@ -60,12 +60,14 @@ Examples:
     );
 };
 
-/** The services that a stack has, and those that it had. It only asks for the latter if it must. */
+/**
+ * Resolves the names of a stack's current and removed services. Fetches the removed services only when they are needed.
+ */
 class Members {
   readonly #app: App;
   readonly #stack: string;
   readonly #present: readonly string[];
-  /** Whether removed services count. */
+  /** Whether the query searches stored logs, which also cover removed services. */
   readonly #isKept: boolean;
   #removed: Promise<RemovedService[]> | undefined;
 
@@ -80,7 +82,7 @@ class Members {
     return [...new Set([...this.#present, ...(await this.#former()).map(({ name }) => name)])].sort();
   }
 
-  /** Throws USAGE, unless the stack was there and its kept lines are wanted. */
+  /** For a stack without services: throws USAGE, unless the stack once existed and the query searches stored logs. */
   async checkRemoved(): Promise<void> {
     const [app, stack] = [this.#app, this.#stack];
     const [last] = await this.#former();
@@ -92,7 +94,7 @@ class Members {
     throw swarmError('USAGE', { why: `nothing found in stack: ${stack}` }, { suggestion: hint });
   }
 
-  /** Throws NOT_FOUND. */
+  /** Accepts a service's name with or without the stack's prefix. Throws NOT_FOUND. */
   async fullName(asked: string): Promise<string> {
     const [app, stack] = [this.#app, this.#stack];
     const meanings = [`${stack}_${asked}`, asked];

@@ -1,3 +1,4 @@
+/** The flags of the commands that compute a plan: the list of changes that a deploy or rollback would make. */
 import { Option, type Command } from 'commander';
 import { collect } from '../../flags/define.js';
 import { formatOption, oneOf, showPasswordsOption } from '../../flags/scripting.js';

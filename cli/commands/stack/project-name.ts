@@ -1,4 +1,7 @@
-/** Commands that only read take the stack of the project's folder. Those that change a stack by its name need the name. */
+/**
+ * Read-only commands default to the stack of the project in the current folder. Commands that change a stack by its
+ * name require the name.
+ */
 import { dirname, resolve } from 'node:path';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { checkStackName } from '../../../model/stack/name.js';
@@ -11,7 +14,10 @@ import { defaultNameIn, envFilesOf, fileExists, stackServices } from './load.js'
 
 export const PROJECT_STACK = 'name of the stack (default: that of the project in this folder)';
 
-/** Other problems of the files do not matter here: a fresh clone may lack their variables. Throws USAGE. */
+/**
+ * Returns `operand`, or else the project's name. Ignores other problems in the stack files, since a fresh clone may
+ * lack their variables. Throws USAGE.
+ */
 export function stackOrProject(io: Io, operand: string | undefined): string {
   const name = operand ?? (variable(io.env, 'COMPOSE_PROJECT_NAME') || projectName(io));
   if (name !== undefined) return checkStackName(name);
@@ -36,7 +42,7 @@ function projectName(io: Io): string | undefined {
       fileExists: exists,
       ...(envFile && { envFiles: envFile.map(absolute) }),
     });
-    // A file that cannot be parsed may have another name in it.
+    // A file that cannot be parsed may set a different name, so the name cannot be trusted.
     const unparsed = problems.filter(({ code }) => code === 'YAML');
     if (unparsed.length > 0) throw new StackFileError(unparsed, project.source.files, []);
     return name;
@@ -46,7 +52,10 @@ function projectName(io: Io): string | undefined {
   }
 }
 
-/** For `[stack] <from> [to]`. Of two numbers, the first is a stack's name if there is such a stack. Throws USAGE. */
+/**
+ * For `[stack] <from> [to]`: returns the operands with the stack's name first, inserting the default if it was omitted.
+ * Of two numbers, the first counts as a stack's name if such a stack exists. Throws USAGE.
+ */
 export async function withStackFirst(app: App, operands: readonly string[]): Promise<string[]> {
   const [first = '', ...rest] = operands;
   const isNamed =

@@ -39,7 +39,8 @@ Examples:
       await promote(app, waiting, meant);
       for (const { spec } of waiting) app.io.out(`Promoting service ${spec.name}\n`);
       if (deploy && !flags.detach) return awaitRevision(app, deploy, deploy.services, flags);
-      // The services were updated by hand, or by the docker command. Those that waited for them continue now.
+      // Without a deploy in progress, the services were updated individually, or by the docker command. Services that
+      // waited for the promoted ones continue now, so wait for all that are updating.
       const services = all.filter(isUpdating).map(({ id, spec }) => ({ id, name: spec.name }));
       return converge(app, { services, hint: `swarm stack ps ${shellQuote(stack)}` }, flags);
     }),

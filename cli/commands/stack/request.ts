@@ -15,8 +15,9 @@ import { checkSettingsUsed, fitSettings, parseSetEnv } from './set-env.js';
 import { loadWithTarget } from './target.js';
 
 /**
- * Reads the stack files, and returns what the command line requests. `operand`: the name of the stack. With --build, it
- * builds the images, and sends them to the nodes unless `dryRun` is set. That may take long, so it comes before the plan.
+ * Reads the stack files, and returns the deploy that the command line requests. `operand` is the name of the stack.
+ * With --build, also builds the images, and sends them to the nodes unless `dryRun` is set. That may take long, so it
+ * happens before the plan is computed.
  */
 export async function readRequest(
   app: App,
@@ -57,21 +58,22 @@ export async function readRequest(
     sources,
     warnings,
     prune: options.prune === true,
-    // No rollback undoes a conversion, so it must not bring a new image by the way.
+    // A rollback cannot undo the conversion of folders to volumes, so a conversion must not pick up a new image as a
+    // side effect.
     resolveImage: options.resolveImage ?? (convertFolders ? 'changed' : 'always'),
     isDryRun: options.dryRun === true,
     credentials,
   });
   if (builds.length === 0) return requestWith([]);
   const { buildStack, presentImages } = await import('../../build/build-stack.js');
-  // A build may take minutes. So the managers first check the plan with the images that it has without one.
-  // The question about older data comes with the real plan.
+  // A build may take minutes, so fail early: the managers first validate a plan with the images that are known without
+  // building. Consent to older data is asked later, for the real plan.
   const unbuilt = { ...requestWith(await presentImages(app, stack, builds)), resolveImage: 'never' } as const;
   await checkPlan(context, await makePlan(context, unbuilt, () => undefined), { ...options, acceptOlderData: true });
   return requestWith(await buildStack(app, stack, builds, options));
 }
 
-/** Looks up the credentials of each image once, because a credential helper may prompt the user. */
+/** Caches the credentials of each image, because a credential helper may prompt the user. */
 export function credentialsOf(io: Io, { withRegistryAuth }: Pick<PlanOptions, 'withRegistryAuth'>): Credentials {
   if (!withRegistryAuth) return () => Promise.resolve('');
   const known = new Map<string, Promise<string>>();

@@ -1,3 +1,4 @@
+/** `swarm stack restore`: restores a stack from a backup set (the backup of a whole stack as of one moment). */
 import { Option } from 'commander';
 import { must } from '../../../lib/assert.js';
 import { rfc3339 } from '../../../lib/clock.js';
@@ -69,7 +70,7 @@ Examples:
 
 function requestOf({ io }: App, stack: string, options: Options): RestoreStackRequest {
   const { set = '', cluster = '', target = '', at, as, test = false, replace = false } = options;
-  // An unset variable in a script must not turn into the latest set.
+  // An unset shell variable in a script must not select the default, such as the latest set.
   for (const flag of ['set', 'cluster', 'at', 'as'] as const)
     if (options[flag]?.trim() === '') throw swarmError('USAGE', { why: `--${flag} is empty` });
   return {
@@ -106,7 +107,7 @@ async function restore(app: App, request: RestoreStackRequest, flags: FollowFlag
   if (plan.operation_id !== '') return followOperation(app, plan.stack, plan.operation_id, flags);
   if (!(await confirm(app, `This replaces the services and the data of ${plan.stack}. Continue?`)))
     throw swarmError('RESTORE_UNCONFIRMED', {});
-  // A newer set may have been made meanwhile.
+  // Pin the set that the user confirmed, since a newer set may have been created in the meantime.
   const agreed = { ...request, set: set.id, cluster_id: set.cluster_id, target: set.target, at: '', replace: true };
   return followOperation(app, plan.stack, (await app.cluster.restoreStack(agreed, call)).operation_id, flags);
 }

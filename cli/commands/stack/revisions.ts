@@ -1,4 +1,4 @@
-/** What the commands for the history of a stack share. */
+/** Helpers for the commands that work with a stack's revision history. */
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import type { App } from '../../app.js';
 import { existingStack } from './load.js';
@@ -12,7 +12,10 @@ export function parseRevision(text: string): number {
   });
 }
 
-/** A stack without a history may not exist at all, which is then the better error. */
+/**
+ * Awaits `pending`. If that fails with NO_HISTORY and the stack does not exist at all, throws the clearer "nothing
+ * found in stack" instead.
+ */
 export async function ofExistingStack<Answer>(app: App, stack: string, answer: Promise<Answer>): Promise<Answer> {
   try {
     return await answer;

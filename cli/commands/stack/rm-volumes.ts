@@ -17,7 +17,10 @@ import { listVolumes } from '../volume/records.js';
 
 const RETRY_MS = 500;
 
-/** `specs`: as in `VolumeEvidence`. Of a node that is down, only the copies in the managers' records are found. */
+/**
+ * `specs` are the stack's current and past service specifications. On a node that is down, only the volumes that the
+ * managers have recorded are found.
+ */
 export async function findStackVolumes(app: App, stack: string, specs: readonly ServiceSpec[]): Promise<OwnVolumes> {
   const engine = new NodeEngine(app);
   const [nodes, records, { services }, { held_volumes }] = await Promise.all([
@@ -47,7 +50,7 @@ export async function removeCopies(app: App, copies: readonly VolumeAt[]): Promi
   const { cluster, io } = app;
   const names = await nodeNames(app, copies.length > 0);
   const options = { shownBy: 'swarm volume ls', timeoutMs: limits.volume_removal_ms };
-  // Containers may still be stopping, such as that of a standby.
+  // Retry while a volume is busy: containers, such as that of a standby database, may still be stopping.
   const deadline = io.clock.monotonic() + limits.stop_wait_ms;
   return forEach(
     app,

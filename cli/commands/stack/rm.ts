@@ -37,7 +37,7 @@ const METHODS = {
   network: 'removeNetwork',
 } as const;
 
-/** How often to retry the removal of a network. Tasks are in it until they have stopped. */
+/** Delay between attempts to remove a network, which is in use until its tasks have stopped. */
 const RETRY_MS = 500;
 
 interface Options {
@@ -124,10 +124,10 @@ async function removeForGood(
   let code = await removeAll(app, stack, objects, removed);
   if (code === exitCodes.done && volumes) {
     if (!(await haveEnded(app, objects.services))) return exitCodes.interrupted;
-    // A task may have started on another node meanwhile.
+    // List the volumes again, since a task may have started on another node in the meantime.
     code = await removeCopies(app, (await findStackVolumes(app, stack, specs)).copies);
   }
-  // After a failure, the next attempt needs the history to find the volumes.
+  // Keep the history after a failure: the next attempt needs it to find the volumes.
   if (code === exitCodes.done) await cluster.purgeStack({ stack, with_variables: volumes === true });
   else io.err(`Stack ${stack} is not purged yet.\n`);
   return code;
@@ -138,12 +138,12 @@ async function nothingFound(app: App, stack: string): Promise<ExitCode> {
   return exitCodes.done;
 }
 
-/** Waits for their tasks. Returns false if the user has interrupted that. */
+/** Returns false if the user has interrupted the wait. */
 const haveEnded = async (app: App, services: readonly Service[]): Promise<boolean> =>
   services.length === 0 ||
   !(await waitForEnd(contextOf(app), { serviceIds: services.map(({ id }) => id) })).interrupted;
 
-/** `removed`: the services that the command has removed so far. This adds to them. */
+/** Appends each service that it removes to `removedServices`, the services that the command has removed so far. */
 async function removeAll(app: App, stack: string, { services, rest }: Objects, removed: Service[]): Promise<ExitCode> {
   let code: ExitCode = exitCodes.done;
   for (const service of services) {
@@ -155,15 +155,15 @@ async function removeAll(app: App, stack: string, { services, rest }: Objects, r
     if (await remove(app, { kind: 'service', id, name: spec.name }, 0)) removed.push(service);
     else code = exitCodes.failed;
   }
-  if (code !== exitCodes.done) return code; // a service that stays needs the rest
+  if (code !== exitCodes.done) return code; // a remaining service still needs them
   const grace = graceOf(services.map(({ spec }) => spec.task_template));
   for (const removal of rest) if (!(await remove(app, removal, grace))) code = exitCodes.failed;
   return code;
 }
 
 /**
- * Returns all objects of a stack. Services come first, because they use the rest. Each comes after those that depend on
- * it.
+ * Returns all objects of a stack in removal order: services first, each after the services that depend on it, and then
+ * the resources that services use.
  */
 async function everythingOf(app: App, stack: string): Promise<Objects> {
   const request = listRequest({}, { label: [`${STACK_LABEL}=${stack}`] });
@@ -193,7 +193,7 @@ async function remove({ cluster, io }: App, { kind, id, name }: Removal, graceMs
       await cluster[METHODS[kind]]({ ref: id });
       return true;
     } catch (error) {
-      if (hasCode(error, 'NOT_FOUND')) return true; // another user was faster
+      if (hasCode(error, 'NOT_FOUND')) return true; // somebody else has already removed it
       if (--tries > 0 && hasCode(error, 'IN_USE')) await sleep(io.clock, RETRY_MS);
       else {
         io.err(`Failed to remove ${kind} ${name}: ${messageOf(error)}\n`);

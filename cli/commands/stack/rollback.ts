@@ -51,7 +51,7 @@ Examples:
       const planned = await ofExistingStack(app, stack, makeRollbackPlan(context, request));
       tellTarget(app, { stack }, options);
       if (options.dryRun) return printPlan(app, planned, options);
-      // The warnings and downtimes come with the progress.
+      // Leave out warnings and downtimes here, since they are printed with the progress.
       app.io.out(
         renderPlan(planned.plan, { ...(await outlookOf(context, planned)), warnings: [], downtimes: [] }, options),
       );
@@ -61,7 +61,10 @@ Examples:
   );
 };
 
-/** Asks on a terminal before a release comes back that somebody has rolled back. Scripts get the plan's warning. */
+/**
+ * On a terminal, asks before returning to a release that somebody has already rolled back. Scripts only get the plan's
+ * warning.
+ */
 async function isMeant(app: App, { plan, history: { revisions } }: Planned): Promise<boolean> {
   const target = revisions.find(({ number }) => number === plan.restores);
   const warning = target && undoneWarning(target, revisions);

@@ -1,4 +1,4 @@
-/** The flag --set-env of plans and deploys. */
+/** The flag --set-env of `stack plan` and `stack deploy`, which sets a stored variable as part of a deploy. */
 import { swarmError } from '../../../lib/errors.js';
 import { nameSuggestion } from '../../../lib/suggestion.js';
 import { SET_ENV } from '../../../model/features/table.js';
@@ -13,7 +13,10 @@ import type { App } from '../../app.js';
 import { parseAssignment } from './env/assignment.js';
 import { fittedTo } from './env/checkout.js';
 
-/** An empty variable of a pipeline is more likely a failed step than a value. Throws USAGE. */
+/**
+ * A bare NAME takes its value from the shell. An empty value there is rejected, because in a CI pipeline it more likely
+ * means a failed step. Throws USAGE.
+ */
 export function parseSetEnv(words: readonly string[], env: Environment): VariableSetting[] {
   const settings = words.map((word): VariableSetting => {
     const { name, value: given } = parseAssignment(word);
@@ -28,7 +31,7 @@ export function parseSetEnv(words: readonly string[], env: Environment): Variabl
   return [...new Map(settings.map((setting) => [setting.name, setting])).values()];
 }
 
-/** Decides as `env set` does which variables are plain. Throws FEATURE_UNAVAILABLE. */
+/** Decides which variables are plain rather than sealed, as `stack env set` does. Throws FEATURE_UNAVAILABLE. */
 export async function fitSettings(
   app: App,
   stack: string,
@@ -36,14 +39,17 @@ export async function fitSettings(
   set: VariableSetting[],
 ): Promise<VariableSetting[]> {
   if (set.length === 0) return set;
-  // An older manager would deploy the specifications, and drop the values.
+  // An older manager would deploy the specifications, but silently drop the values.
   checkLevel(await app.cluster.getCluster({}), SET_ENV);
-  // The content of a secret may be a pipe, which the deploy has yet to read.
+  // Do not read the contents of secrets here: they may come from a pipe, which the deploy still has to read.
   const files = { ...input, name: stack, toDeploy: false };
   return (await fittedTo(app, files, { stack, set, remove: [], imported_file: '' })).set;
 }
 
-/** With a misspelt name, the deploy would succeed with the old value. Throws USAGE. */
+/**
+ * Throws USAGE for a variable that the stack files do not use. With a misspelt name, the deploy would otherwise succeed
+ * with the old value.
+ */
 export function checkSettingsUsed(settings: readonly VariableSetting[], project: Project): void {
   const { source } = project;
   const envFiles = new Set([...source.uses.recipes.values()].flatMap(({ env_files }) => env_files));

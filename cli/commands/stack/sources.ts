@@ -1,4 +1,4 @@
-/** Names the files and the sources of variables that a deploy has read. */
+/** Lists the stack files and the sources of variables that a deploy has read. */
 import { join, relative, resolve } from 'node:path';
 import { STORED_SOURCE } from '../../../model/revision/sources.js';
 import type { DeploySources } from '../../../proto/gen/swarm/v1/DeploySources.js';
@@ -12,14 +12,14 @@ const SHELL = 'shell';
 
 export function sourcesRead(io: Io, { services, source }: Project, { files, envFile }: Found): DeploySources {
   const exists = (path: string): boolean => fileExists(io, path);
-  // Names begin at the repository, so that prod/compose.yaml differs from staging/compose.yaml.
+  // Names are relative to the git repository, so that prod/compose.yaml differs from staging/compose.yaml.
   const above = foldersFrom(source.folder).map((up) => resolve(source.folder, up));
   const root = above.find((folder) => exists(join(folder, '.git'))) ?? source.folder;
   const nameOf = (path: string): string => {
     if (/^(-|\/dev\/stdin|\/(dev|proc\/[^/]+)\/fd\/\d+)$/.test(path)) return 'a pipe';
     const absolute = resolve(io.cwd, path);
     const name = relative(root, absolute);
-    // The way to a far file, such as /etc/shop.env, depends on the place of the checkout.
+    // The relative path to a distant file, such as /etc/shop.env, would depend on where the checkout is.
     return name.startsWith('../../') ? absolute : name;
   };
   const ofServices = Object.values(services)

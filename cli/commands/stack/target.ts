@@ -1,4 +1,7 @@
-/** The first line of a plan, a deploy and a rollback. It goes to stderr, since scripts read stdout. */
+/**
+ * Prints the "Target:" line that begins a plan, a deploy and a rollback, and names the stack, the cluster and the
+ * files. The line goes to stderr, since scripts read stdout.
+ */
 import { shellQuote } from '../../../lib/shell-quote.js';
 import type { DeploySources } from '../../../proto/gen/swarm/v1/DeploySources.js';
 import { readHistory } from '../../../stackfiles/deploy/history.js';
@@ -21,7 +24,7 @@ interface Loaded extends Pick<LoadedStack, 'project' | 'builds'> {
 interface Target {
   stack: string;
   isNew?: boolean;
-  /** A rollback has none. */
+  /** Unset for a rollback, which reads no files. */
   sources?: DeploySources;
 }
 
@@ -42,7 +45,10 @@ export function tellTarget(app: App, { stack, isNew, sources }: Target, { quiet 
   if (!quiet) app.io.err(asLines([`Target: ${isNew ? 'new ' : ''}stack ${stack} on ${cluster}${read}`]));
 }
 
-/** Reads the stack files by `load`, and prints the target before their warnings. `warnings` are for the plan. */
+/**
+ * Calls `load` to read the stack files, and holds back their warnings until the target line is printed. The returned
+ * `warnings` are for the plan.
+ */
 export async function loadWithTarget<Stack extends Loaded>(
   app: App,
   flags: { quiet?: boolean },
@@ -61,7 +67,7 @@ export async function loadWithTarget<Stack extends Loaded>(
       ...changedSourceWarnings(stack, revisions, sources),
       ...(app.endpoint.isLocal ? [] : overrideWarnings(found)),
     ];
-    // The plan comes only after the build, which is the time to press Ctrl-C.
+    // The plan is printed only after the build. Warn now, so that the user can press Ctrl-C during the build.
     if (builds.length > 0) app.warn(warnings);
     return { ...loaded, sources, warnings };
   } finally {

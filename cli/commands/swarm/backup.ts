@@ -25,7 +25,7 @@ export const addCommand: AddCommand = (command, app) => {
         if (file === '-' && app.result.isAsked)
           throw swarmError('USAGE', { why: '--format json needs standard output: name a file for the backup' });
         const bytes = await fetchBackup(app.local);
-        const backup = decodeBackup(bytes, file); // checks that it arrived complete
+        const backup = decodeBackup(bytes, file); // verifies that the backup is complete
         if (file === '-') {
           io.out(bytes);
           io.err(describeBackup(backup, 'Backup written to standard output'));

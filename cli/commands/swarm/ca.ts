@@ -52,7 +52,7 @@ function checkFlags({ rotate, caCert, caKey, certExpiry, externalCa }: CaFlags):
   needs('--ca-key', '--ca-cert', caCert !== undefined);
 }
 
-/** Prints the root that join tokens name, and on stderr the progress of a rotation. */
+/** Prints the root certificate that the join tokens refer to, and on stderr the progress of any rotation. */
 async function show(app: App): Promise<void> {
   const cluster = await app.cluster.getCluster({});
   app.io.out(cluster.root_ca.certificate);

@@ -1,3 +1,4 @@
+/** `swarm check`: diagnoses this host, its daemon, its connections to other nodes and, on a manager, the backups. */
 import { DEFAULT_ENGINE, engineOf } from '../../../engine/address.js';
 import { hasCode, messageOf } from '../../../lib/errors.js';
 import type { LocalStatus } from '../../../proto/gen/swarm/v1/LocalStatus.js';
@@ -61,7 +62,7 @@ export const addCommand: AddCommand = (command, app) => {
     );
 };
 
-/** Returns undefined if no daemon runs yet. Throws UNREACHABLE if this user may not ask it. */
+/** Returns undefined if no daemon runs yet. Throws UNREACHABLE if this user may not access the daemon. */
 async function statusOf(app: App): Promise<LocalStatus | undefined> {
   return (await answers(socketPath(app.host))) ? unary(app.local, 'GetStatus', {}) : undefined;
 }
@@ -96,7 +97,7 @@ function checkMember({ error, manager }: LocalStatus): Finding[] {
   return [{ subject, level: 'poor', found: 'the managers have no leader: "swarm node ls" says what to do' }];
 }
 
-/** Returns nothing for a swarm without backups and without doubts about its volumes. */
+/** Returns no findings for a swarm that has no backups, and no doubts about the data of its volumes. */
 async function checkBackups(app: App): Promise<Finding[]> {
   const subject = 'backups';
   try {
@@ -132,7 +133,7 @@ async function peersOf(app: App, status: LocalStatus): Promise<Peer[]> {
   return others.map((node) => {
     const host = node.description?.data_path_addr || node.status.addr;
     const isInTunnel = encryptionStateOf(node) === 'ready';
-    // A node behind NAT opens its tunnels itself.
+    // A node behind NAT initiates its WireGuard tunnels itself, so it needs no open port.
     const hasOpenPort = isInTunnel ? !isBehindNat(node) : inUse?.encrypted.has(node.id);
     return {
       name: nodeName(node),
@@ -146,8 +147,8 @@ async function peersOf(app: App, status: LocalStatus): Promise<Peer[]> {
 }
 
 /**
- * Returns the nodes that run tasks in encrypted networks, and those that run tasks in other networks. Returns undefined
- * if no network is encrypted.
+ * Returns the ids of the nodes that run tasks in encrypted networks, and of those that run tasks in unencrypted
+ * (`open`) networks. Returns undefined if no network is encrypted.
  */
 async function nodesInUse({ cluster }: App): Promise<{ encrypted: Set<string>; open: Set<string> } | undefined> {
   const { networks } = await cluster.listNetworks({});
@@ -165,7 +166,10 @@ async function nodesInUse({ cluster }: App): Promise<{ encrypted: Set<string>; o
   return { encrypted: nodesOf((id) => ids.has(id)), open: nodesOf((id) => !ids.has(id)) };
 }
 
-/** Asks the managers once for all nodes, and only if a check needs the answer. */
+/**
+ * Returns a lazy lookup of each node's network state: the managers are asked once for all nodes, and only if a check
+ * needs the result.
+ */
 function networksFinder({ cluster }: App): (nodeId: string) => Promise<NetworksThere> {
   let asked: Promise<(nodeId: string) => NetworksThere> | undefined;
   const unknown = (err: string): NetworksThere => ({ facts: 0, missing: [], err });

@@ -26,9 +26,9 @@ interface Event {
   timeNano: number;
 }
 
-/** Types of the cluster's events. `docker events` shows those of an engine. */
+/** Types of cluster events. `docker events` shows the events of an engine. */
 const TYPES = ['service', 'node', 'network', 'secret', 'config', 'task'];
-/** The values that filters may have. With any other value, the command would wait forever. */
+/** Valid filter values. Any other value would match nothing, and the command would wait forever. */
 const VALUES: Readonly<Record<string, readonly string[]>> = {
   type: TYPES,
   event: ['create', 'update', 'remove', ...Object.values(AUDITED_CALLS)],

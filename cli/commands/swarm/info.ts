@@ -47,7 +47,8 @@ interface ClusterFacts {
 }
 
 /**
- * Returns what only managers know. Returns undefined if the manager has no quorum, which the line `Quorum` reports.
+ * Returns the settings that only managers know. Returns undefined if there is no quorum, which the output line "Quorum"
+ * reports.
  */
 async function factsOf(app: App, { manager }: LocalStatus): Promise<ClusterFacts | undefined> {
   if (!manager?.quorum) return undefined;
@@ -66,7 +67,7 @@ async function factsOf(app: App, { manager }: LocalStatus): Promise<ClusterFacts
       keep_logs: keptText(cluster.spec.log_retention, feature_level),
     };
   } catch (error) {
-    // The quorum was lost between the two requests. The other facts are still shown.
+    // The quorum was lost between the two requests. The node's own status is still shown.
     if (error instanceof SwarmError && error.retryable) return undefined;
     throw error;
   }

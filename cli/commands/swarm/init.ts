@@ -39,7 +39,10 @@ interface Options extends DaemonFlags, AddressFlags, PoolOptions {
 }
 
 const PROBE_MS: Millis = 5_000;
-/** The codes with which other programs refuse to show our node. An engine sends none. */
+/**
+ * Error codes with which another program on the Docker API socket responds when asked for this node. An engine sends no
+ * code.
+ */
 const NOT_OURS: readonly (string | undefined)[] = [undefined, 'NOT_FOUND', 'NO_MANAGER', 'NOT_A_MANAGER'];
 
 const flags = clusterFlags('Enable manager autolocking (requiring an unlock key to start a stopped manager)');
@@ -101,7 +104,10 @@ const contextAdvice = ({ target, host }: App): string =>
     ? `To keep this swarm under a name: swarm context create NAME ${shellQuote(host)}`
     : `The context ${target.context} leads to this swarm.`;
 
-/** Names the socket of the Docker API, unless another program has it: an engine, or the daemon of another swarm. */
+/**
+ * Tells the user the socket of the Docker API, or warns if another program listens there: an engine, or the daemon of
+ * another swarm.
+ */
 async function dockerAdvice(host: string, nodeId: string): Promise<string> {
   const addr = `unix://${dockerSocketOf(socketPath(host))}`;
   if (await deniesNode(addr, nodeId))
@@ -109,7 +115,10 @@ async function dockerAdvice(host: string, nodeId: string): Promise<string> {
   return `The docker command works with this swarm too: DOCKER_HOST=${shellQuote(addr)} docker node ls`;
 }
 
-/** Only a refusal counts. The swarm exists by now, so no other failure may make the command fail. */
+/**
+ * Whether the server at `addr` denies knowing this node. Other failures are ignored: the swarm exists by now, so they
+ * must not fail the command.
+ */
 async function deniesNode(addr: string, nodeId: string): Promise<boolean> {
   try {
     await new EngineClient(addr, { timeout: PROBE_MS, keepAlive: false }).get(`/nodes/${nodeId}`);
@@ -120,8 +129,8 @@ async function deniesNode(addr: string, nodeId: string): Promise<boolean> {
 }
 
 /**
- * Throws FLAG_OUT_OF_PLACE for flags that have no effect with --force-new-cluster: it keeps the swarm's settings and
- * this node as they are.
+ * Throws FLAG_OUT_OF_PLACE for flags that have no effect with --force-new-cluster, which keeps the swarm's settings and
+ * this node unchanged.
  */
 function refuseWithForce(command: Command): void {
   const update = 'use "swarm update" afterwards';

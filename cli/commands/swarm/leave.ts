@@ -6,7 +6,10 @@ import type { AddCommand } from '../shared.js';
 import { machineFor } from './machine.js';
 import { ENTER_TIMEOUT_MS } from './options.js';
 
-/** A day. The real limit depends on the grace periods of the tasks: see `followStoppingTasks`. */
+/**
+ * One day, so effectively no limit. `followStoppingTasks` enforces the real timeout, which depends on the tasks' grace
+ * periods.
+ */
 const CALL_MS = 86_400_000;
 
 export const addCommand: AddCommand = (command, app) => {

@@ -1,3 +1,7 @@
+/**
+ * The flags that `init`, `join`, `restore`, `update` and `node add` share: addresses, options for starting swarmd, and
+ * the swarm's settings.
+ */
 import { resolve } from 'node:path';
 import { Option, type Command } from 'commander';
 import { millisToNanos } from '../../../lib/clock.js';
@@ -60,7 +64,7 @@ export const addressesOf = (flags: AddressFlags) => ({
   availability: parseWord('--availability', flags.availability, ['active', 'pause', 'drain']),
 });
 
-/** Adds the options for the daemon, which these commands start if none answers. */
+/** Adds the options for swarmd, for commands that start the daemon if it is not running. */
 export function addDaemonOptions(command: Command): Command {
   for (const { flag, value, says } of Object.values(PAGE_FLAGS))
     command.option(`${flag} <${value}>`, `If this command starts swarmd: ${says}`);
@@ -90,14 +94,17 @@ export function addDaemonOptions(command: Command): Command {
     .option('-H, --host <addr>', 'ssh://[USER@]HOST, or the control socket of swarmd, which is started if needed');
 }
 
-/** For commands that may prepare a host. */
+/** For commands that may prepare a host, by installing programs or opening ports. */
 export const addYes = (command: Command): Command =>
   command.option(
     '-y, --yes',
     'Do not ask before opening ports 80 and 443 in ufw or firewalld. By SSH: nor before installing what a host lacks, and opening ports between nodes',
   );
 
-/** Checks a value before swarmd starts, because swarmd would refuse it. */
+/**
+ * Returns an argument parser that validates a value and keeps it as text, so that the error comes before swarmd is
+ * started with the value.
+ */
 const checked =
   (parse: (text: string) => unknown) =>
   (text: string): string => {
@@ -140,7 +147,7 @@ export function addPoolOptions(command: Command): Command {
     .option('--default-addr-pool-mask-length <uint32>', 'default address pool subnet mask length (default 24)');
 }
 
-/** Returns 0 for the default. */
+/** Returns 0 for the default length. */
 export function parseMaskLength(text = '0'): number {
   const length = parseCount('--default-addr-pool-mask-length', text);
   if (length <= MASK_LENGTH_MAX) return length;
@@ -148,7 +155,7 @@ export function parseMaskLength(text = '0'): number {
   throw swarmError('INVALID_FIELD', { field: '--default-addr-pool-mask-length', value: text, expected });
 }
 
-/** Starts swarmd on the host that `command` acts on, unless it runs. Returns that host. */
+/** Starts swarmd on the host that `command` acts on, unless swarmd is already running. Returns that host. */
 export async function startDaemon(app: App, command: string, flags: DaemonFlags): Promise<Machine> {
   const { io } = app;
   checkApiName(flags.apiName, flags.api !== undefined);
@@ -167,7 +174,10 @@ export async function startDaemon(app: App, command: string, flags: DaemonFlags)
   return machine;
 }
 
-/** Returns a path for swarmd, which runs in another folder, and would only log a wrong one. Throws FILE_UNREADABLE. */
+/**
+ * Returns an absolute path, because swarmd runs in another folder. Checks the file here, because swarmd would only log
+ * a wrong path. Throws FILE_UNREADABLE.
+ */
 function readablePath(io: Io, path: string): string {
   io.readBytes(path, 1);
   return resolve(io.cwd, path);
@@ -178,7 +188,10 @@ export const CERT_EXPIRY = [
   'Validity period for node certificates (ns|us|ms|s|m|h) (default 2160h0m0s)',
 ] as const;
 
-/** Returns the flags for the swarm's settings. `autolockSays`: the help text of --autolock in this command. */
+/**
+ * Returns the flags for the swarm's settings. `autolockHelp` is the help text of --autolock, which differs between
+ * commands.
+ */
 export const clusterFlags = (autolockSays: string): readonly Flag<ClusterSpec>[] => [
   text(...CERT_EXPIRY, (spec, value, flag) => {
     spec.node_cert_expiry = parseDuration(flag, value);
@@ -265,8 +278,8 @@ function setRetention(spec: ClusterSpec, change: Partial<LogRetention>): void {
 }
 
 /**
- * Warns that --max-snapshots has no effect. A manager's only snapshot is complete, so older ones would be useless. The
- * flag is still accepted for scripts that set it.
+ * Warns that --max-snapshots has no effect. A manager's only snapshot is complete, so older snapshots would be useless.
+ * The flag is still accepted for scripts that set it.
  */
 export function warnOfSnapshots({ io }: App, { raft }: ClusterSpec): void {
   if (!raft?.keep_old_snapshots) return;

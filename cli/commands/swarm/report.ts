@@ -45,7 +45,7 @@ async function report(app: App, options: ReportOptions): Promise<ExitCode> {
   await printSection(io, 'Command', () => programText(io));
   try {
     const { socket, ssh } = await machineOf(app);
-    // The host redacts its own log, since its version knows the fields.
+    // The remote host redacts its own log, since only its version knows which log fields are safe.
     if (ssh) return await swarmThere(io, ssh, socket, ['report', ...flagsOf(options)]);
     await printHost(app, socket, await printSwarm(app), options);
   } catch (error) {
@@ -56,7 +56,10 @@ async function report(app: App, options: ReportOptions): Promise<ExitCode> {
   return exitCodes.done;
 }
 
-/** Of several managers, takes the one that other commands would use. Throws as `Endpoint.machine` does. */
+/**
+ * If the target lists several managers, chooses the manager that other commands would use. Throws HOST_NOT_ONE or
+ * HOST_NEEDS_SSH if no single host can be reached locally or by SSH.
+ */
 async function machineOf({ endpoint }: App): Promise<Machine> {
   const chosen = endpoint.hasOthers && (await endpoint.answers()) ? endpoint.machineInUse : undefined;
   return chosen ?? endpoint.machine('report');

@@ -44,7 +44,7 @@ export const addCommand: AddCommand = (command, app) => {
       if (options.checkKey && !options.verify)
         throw swarmError('FLAG_ALONE', { flag: '--check-key', other: '--verify' });
       const bytes = await readBackup(resolve(io.cwd, file));
-      const backup = decodeBackup(bytes, file); // checks the file before a daemon starts
+      const backup = decodeBackup(bytes, file); // validates the file before a daemon starts
       if (options.verify) {
         const isOpened = backup.facts.sealed && options.checkKey === true;
         if (isOpened) await askForKey(backup, file);

@@ -58,7 +58,7 @@ export async function healthOf(app: App): Promise<Health> {
   }
   try {
     const health = await app.cluster.getHealth({});
-    // Without a majority, this node's own trouble is only a result of that.
+    // Without a quorum (`is_own_copy`), this node's own problem is only a symptom, so it is left out.
     return health.is_own_copy ? health : { ...health, troubles: [...health.troubles, ...troubles] };
   } catch (error) {
     if (!hasCode(error, 'UNIMPLEMENTED')) throw error;
@@ -68,7 +68,7 @@ export async function healthOf(app: App): Promise<Health> {
   }
 }
 
-/** Returns what the daemon on this host knows to be wrong with itself. */
+/** Returns the problem that the daemon reports about its own node, if there is one. */
 function troubleOf({ state, error, role, manager }: LocalStatus): Trouble | undefined {
   const advice = 'Use "swarm check" here, and read the log of swarmd';
   if (state === 'locked')

@@ -1,3 +1,4 @@
+/** `swarm timeline`: prints the cluster's event history and audit log. */
 import { DAY, parseTime, rfc3339 } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { nameSuggestion } from '../../../lib/suggestion.js';
@@ -73,7 +74,7 @@ async function tell(app: App, subjects: string[], options: Options): Promise<Exi
   try {
     for await (const { entries, synced, no_majority } of read(app, request, interrupted.signal)) {
       for (const entry of entries) {
-        // An older manager sends all.
+        // An older manager ignores the filter, and sends all entries.
         if (problems && !isOfProblem(entry)) continue;
         if (isPast) for (const name of namesIn(entry)) seen.add(name);
         printer.add(entry);
@@ -106,7 +107,7 @@ async function* read({ cluster }: App, request: Request, signal?: AbortSignal): 
 
 interface Printer {
   add(entry: TimelineEntry): void;
-  /** Prints what has waited for later entries. */
+  /** Prints the entries that were buffered in order to group them with later entries. */
   flush(): void;
 }
 
@@ -127,7 +128,7 @@ function forPrograms(io: Io, format: string): Printer {
   return { add: (entry) => io.out(exact(`${show(timelineRow(entry))}\n`)), flush: () => undefined };
 }
 
-/** A gap has none. */
+/** Returns the names that an entry refers to. An entry that marks a gap has no names. */
 const namesIn = ({ stack, service, node, subject, affected }: TimelineEntry): string[] =>
   [stack, service, node, subject?.name ?? '', subject?.id ?? '', ...affected].filter((name) => name !== '');
 
@@ -137,12 +138,12 @@ interface Shown {
   problems: boolean;
   since: string;
   until: string;
-  /** The names in the entries that were shown. */
+  /** The names that the printed entries refer to. */
   seen: ReadonlySet<string>;
   hasMajority: boolean;
 }
 
-/** Says why entries may be missing, or why there are none. Throws NOT_FOUND. */
+/** Prints why entries may be missing, or why there are none. Throws NOT_FOUND for an unknown name. */
 async function remark(app: App, shown: Shown): Promise<void> {
   const { subjects, types, problems, since, until, seen, hasMajority } = shown;
   const say = (line: string): void => app.io.err(asLines([line]));
@@ -168,13 +169,13 @@ async function remark(app: App, shown: Shown): Promise<void> {
 
 async function lastEntry(app: App, name: string, types: string[]): Promise<TimelineEntry | undefined> {
   let last: TimelineEntry | undefined;
-  // Gaps match every name, so the very last entry may be none of this one.
+  // Gap entries match every name, so the very last entry may not be about this name.
   for await (const { entries } of read(app, { subjects: [name], types, limit: 20 }))
     last = entries.findLast(({ type }) => type !== 'gap') ?? last;
   return last;
 }
 
-/** These have the names that users may mean, and are few. */
+/** Entries of these types are few, and contain all names that a user may mean. */
 const NAMING: EntryType[] = ['service.created', 'service.removed', 'node.joined', 'node.removed'];
 
 async function checkExists(app: App, ref: string, hasMajority: boolean): Promise<void> {

@@ -10,7 +10,8 @@ export const addCommand: AddCommand = (command, app) => {
         if (rotate) {
           const { spec, version } = await app.cluster.getCluster({});
           const request = { version: version.index, spec, rotate_unlock_key: true };
-          // A cluster does not show its key, so only the user can tell whether it has changed.
+          // The cluster object does not contain the key, so after a lost response only the user can tell whether the
+          // key has changed.
           await app.cluster.updateCluster(request, { isMade: () => false, shownBy: 'swarm unlock-key' });
           if (!quiet) app.io.out('Successfully rotated manager unlock key.\n\n');
         }
@@ -21,7 +22,7 @@ export const addCommand: AddCommand = (command, app) => {
     );
 };
 
-/** Returns Docker's instructions. */
+/** The text is the same as Docker's. */
 export function unlockInstructions(key: string): string {
   return (
     'To unlock a swarm manager after it restarts, run the `swarm unlock`\n' +

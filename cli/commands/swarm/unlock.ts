@@ -12,13 +12,12 @@ export const addCommand: AddCommand = (command, app) => {
       await machineFor(app, 'unlock');
       const { state } = await unary(app.local, 'GetStatus', {});
       if (state === 'inactive') throw swarmError('NOT_IN_SWARM', {});
-      if (state !== 'locked') throw swarmError('SWARM_NOT_LOCKED', {}); // before the user types a key
+      if (state !== 'locked') throw swarmError('SWARM_NOT_LOCKED', {}); // fail before prompting for a key
       await unlock(app);
     }),
   );
 };
 
-/** Asks the user for the key. */
 export async function unlock({ io, local }: App): Promise<void> {
   const unlock_key = (await io.readSecret('Please enter unlock key: ')).trim();
   parseUnlockKey(unlock_key);

@@ -62,7 +62,7 @@ export const addCommand: AddCommand = (command, app) => {
       const { externalCa, acmeEabKey, defaultAddrPool: pools, defaultAddrPoolMaskLength: size } = options;
       const isOfPools = pools !== undefined || size !== undefined;
       const isOfRoutes = isAnyGiven(command, routeSettingFlags);
-      // no setting was given: prints the help, as Docker does
+      // Without any setting, print the help, as Docker does.
       if (!externalCa && !isOfRoutes && !isOfPools && !isAnyGiven(command, flags))
         return app.io.out(command.helpInformation());
       const typed = acmeEabKey === '-' ? await app.io.readSecret('Key of the external account: ') : undefined;
@@ -73,7 +73,7 @@ export const addCommand: AddCommand = (command, app) => {
       const wasOff = cluster.spec.exec_off;
       applyFlags(command, flags, cluster.spec);
       applyFlags(command, routeSettingFlags, { spec: cluster.spec, readFile });
-      // An older manager would drop a setting that it does not know.
+      // An older manager would silently drop a setting that it does not know.
       for (const feature of knownFeatures.above(cluster.feature_level, 'ClusterSpec', cluster.spec))
         checkLevel(cluster, feature);
       warnOfSnapshots(app, cluster.spec);

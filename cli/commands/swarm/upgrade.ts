@@ -1,3 +1,4 @@
+/** `swarm upgrade`: a rolling upgrade of swarm-ts on all nodes over SSH, after a backup of the managers' state. */
 import { existsSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { nanosToMillis, rfc3339 } from '../../../lib/clock.js';
@@ -93,8 +94,9 @@ const refused = (obstacles: readonly string[]): SwarmError =>
   swarmError('UPGRADE_REFUSED', { lines: obstacles.map((each) => `\n${each}`).join('') });
 
 /**
- * By default not in the working folder, which may be a checkout: the file has all secrets. A run that continues an
- * upgrade must not replace the backup that leads back, so a name that is taken gets the time.
+ * The default is outside the working folder, which may be a git checkout, because the backup contains all secrets. If
+ * the requested path exists, a timestamp is appended: a run that resumes an upgrade must not overwrite the backup from
+ * before the upgrade.
  */
 function backupFile({ env: { XDG_STATE_HOME: state = '', HOME: home }, clock, cwd }: Io, given?: string): string {
   const time = rfc3339(clock.now()).slice(0, 19).replaceAll(':', '');
@@ -106,7 +108,7 @@ function backupFile({ env: { XDG_STATE_HOME: state = '', HOME: home }, clock, cw
 
 async function saveBackup({ io, local }: App, file: string): Promise<void> {
   const bytes = await fetchBackup(local);
-  const backup = decodeBackup(bytes, file); // checks that it arrived complete
+  const backup = decodeBackup(bytes, file); // verifies that the backup is complete
   ensureFolder(dirname(file));
   await writePrivateFile(file, bytes);
   io.err(`Backup written to ${file}. ${secrecyOf(backup)}\n`);

@@ -3,15 +3,18 @@ import type { Cancel } from '../../../lib/clock.js';
 import { trySystemCall } from '../../../lib/system-errors.js';
 import type { Terminal } from '../../terminal.js';
 
-/** Calls `listener` when a line of input ends. An input that ends or fails only causes no more calls. */
+/** Calls `listener` whenever the user presses Enter. If the input ends or fails, the calls simply stop. */
 export function onEnter({ input, isTyped }: Pick<Terminal, 'input' | 'isTyped'>, listener: () => void): Cancel {
   if (isTyped && isInBackground()) return () => undefined;
   input.on('data', (chunk: Buffer) => chunk.includes('\n') && listener());
   input.on('error', () => undefined);
-  return () => void input.destroy(); // or it would keep the process alive
+  return () => void input.destroy(); // open input would keep the process alive
 }
 
-/** The kernel stops a job in the background that reads its terminal. The fields are those of proc_pid_stat(5). */
+/**
+ * Whether this process is a background job, which the kernel would suspend if it read from the terminal. See
+ * proc_pid_stat(5) for the fields.
+ */
 function isInBackground(): boolean {
   const stat = trySystemCall(
     () => readFileSync('/proc/self/stat', 'utf8'),

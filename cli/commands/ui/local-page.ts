@@ -1,4 +1,4 @@
-/** The work of `swarm ui`: the page on loopback, for the user who runs the command. */
+/** The server of `swarm ui`: serves the web UI on the loopback address, for the user who runs the command. */
 import { hostname } from 'node:os';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { createLog } from '../../../lib/log.js';
@@ -24,7 +24,8 @@ export async function serveLocally(
 ): Promise<void> {
   const { io, endpoint } = app;
   const [files] = await Promise.all([Files.load(), checkManager(app)]);
-  // The page itself shows when the daemon is slow. Notices about each call would fill the terminal.
+  // Discard the client's notices about slow calls, which would fill the terminal. The web UI itself shows when the
+  // daemon is slow.
   const cluster = clusterClient(connectControl(endpoint, { ...io, err: () => undefined }));
   const docker = dockerClient(endpoint, { keepAlive: false });
   const log = createLog('error', { write: (line) => io.err(line) });
@@ -53,7 +54,8 @@ export async function serveLocally(
         'Enter prints a new link. Ctrl-C ends the web UI and its sign-ins.\n',
     );
     const own = new PortWatch(front.server, port, clock);
-    // Browsers send their tokens to whoever has the port. The end of the page makes them worthless.
+    // Stop if another program takes over the port: browsers send their tokens to whoever has the port, and stopping
+    // this server invalidates the tokens.
     await Promise.race([stopped, own.lost])
       .finally(onEnter(terminal, () => own.ifOwn(printLink)))
       .finally(() => own.close());
@@ -64,7 +66,10 @@ export async function serveLocally(
   }
 }
 
-/** Throws why the daemon has no manager, or DAEMON_TOO_OLD. Unlike most calls, this one needs no majority. */
+/**
+ * Throws if the daemon runs no manager, or PAGE_DAEMON_TOO_OLD. Uses `getHealth` because, unlike most calls, it needs
+ * no quorum.
+ */
 async function checkManager({ cluster, io }: App): Promise<void> {
   const { is_own_copy } = await cluster.getHealth({}).catch((error: unknown) => {
     throw hasCode(error, 'UNIMPLEMENTED') ? swarmError('PAGE_DAEMON_TOO_OLD', {}, { cause: error }) : error;
@@ -72,7 +77,10 @@ async function checkManager({ cluster, io }: App): Promise<void> {
   if (is_own_copy) io.err("Warning: the managers have no majority. The web UI shows this manager's own copy.\n");
 }
 
-/** In a session of SSH, the user has reached this host at the address and port in $SSH_CONNECTION. */
+/**
+ * Returns the command that forwards the port from the user's machine. In an SSH session, $SSH_CONNECTION has the
+ * address and port at which the user reached this host.
+ */
 function sshCommand({ env }: Io, port: number): string {
   const [, , address = hostname(), sshPort = '22'] = env['SSH_CONNECTION']?.split(' ') ?? [];
   const words = ['ssh', '-N', '-L', `${port}:${ADDRESS}:${port}`, ...(sshPort === '22' ? [] : ['-p', sshPort])];

@@ -1,3 +1,4 @@
+/** `swarm ui ls`: lists the grants of the web UI, which are its sign-ins and unused sign-in links. */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { humanDuration, naturalOrder } from '../../../lib/human.js';
 import type { Grant } from '../../../proto/gen/swarm/v1/Grant.js';
@@ -5,6 +6,7 @@ import { renderList, type Column } from '../../render/list.js';
 import { exact } from '../../render/visible.js';
 import { listFormat, type AddCommand, type ListOptions } from '../shared.js';
 
+/** For calls that change grants: names the command to run if a call's outcome is unknown. */
 export const SHOWN_BY = { shownBy: 'swarm ui ls' };
 
 const columnsAt = (now: Millis): Column<Grant>[] => [

@@ -1,6 +1,6 @@
 /**
- * The port of `swarm ui`. To listen there is not enough: the kernel leads a published port to its service, whoever
- * listens. So the command connects to itself.
+ * Makes sure that `swarm ui` really receives the connections to its port. Listening is not enough: the kernel redirects
+ * a published port to its service, no matter who listens there. So the command tests the port by connecting to itself.
  */
 import { once } from 'node:events';
 import { connect, type AddressInfo, type Server, type Socket } from 'node:net';
@@ -11,7 +11,10 @@ import { limits } from '../../../lib/limits.js';
 export const ADDRESS = '127.0.0.1';
 const TAKEN = 'its connections do not arrive here. A service or a container may publish it';
 
-/** Listens on the first of `ports` that is free and leads here, and returns it. Throws PAGE_PORT_REFUSED. */
+/**
+ * Listens on the first port that is free and whose connections reach `server`, and returns that port. Throws
+ * PAGE_PORT_REFUSED.
+ */
 export async function listen(
   server: Server,
   [wanted = 0, ...others]: readonly number[],
@@ -29,9 +32,9 @@ export async function listen(
   }
 }
 
-/** Notices a service that takes the port later. */
+/** Probes the port periodically, to detect a service that publishes it later. */
 export class PortWatch {
-  /** Rejects with PAGE_PORT_REFUSED. */
+  /** Rejects with PAGE_PORT_REFUSED when connections no longer reach the server. */
   readonly lost: Promise<never>;
   readonly #check: () => Promise<boolean>;
   #cancel: Cancel = () => undefined;
@@ -49,7 +52,7 @@ export class PortWatch {
     later();
   }
 
-  /** Checks the port, and calls `use` if it still leads here. */
+  /** Probes the port, and calls `action` if connections still reach the server. */
   ifOwn(use: () => void): void {
     void this.#check().then((isOwn) => isOwn && !this.#isClosed && use());
   }
@@ -60,7 +63,9 @@ export class PortWatch {
   }
 }
 
-/** Sends nothing, since another program may get it. */
+/**
+ * Whether a connection to the port arrives at `server`. The probe sends no data, since another program may receive it.
+ */
 function leadsTo(server: Server, port: number, clock: Clock): Promise<boolean> {
   return new Promise((resolve) => {
     const probe = connect(port, ADDRESS);
@@ -73,11 +78,12 @@ function leadsTo(server: Server, port: number, clock: Clock): Promise<boolean> {
     const arrived = ({ remotePort }: Socket): void => {
       if (remotePort === probe.localPort) end(true);
     };
-    // It waits in two halves, since a process that was stopped runs its timers before it accepts connections.
+    // The timeout has two halves, because a process that was suspended runs its expired timers before it accepts
+    // connections.
     const half = limits.page_probe_ms / 2;
     let cancel = clock.after(half, () => (cancel = clock.after(half, () => end(false))));
     server.prependListener('connection', arrived);
-    probe.on('error', () => undefined); // it closes next
+    probe.on('error', () => undefined); // 'close' follows
     probe.once('close', () => end(false));
     probe.resume().end();
   });

@@ -28,7 +28,7 @@ Example:
           ports,
           role: parseWord('--role', role.replace(/^operate$/i, 'admin'), ['view', 'admin'] as const),
         };
-        // `swarm ui ls` and the completion of words load this file too.
+        // Imported lazily, because `swarm ui ls` and shell completion load this file too.
         await (await import('./local-page.js')).serveLocally(app, settings);
       }),
     );

@@ -50,7 +50,7 @@ Example:
     );
 };
 
-/** Prefers this host. Throws PAGE_NOT_SERVED. */
+/** Returns an origin at which a manager serves the web UI, preferring the connected manager. Throws PAGE_NOT_SERVED. */
 async function servedOrigin({ cluster, local, io, host }: App): Promise<string> {
   const { nodes } = await cluster.listNodes({});
   const { node_id: here } = await unary(local, 'GetStatus', {});

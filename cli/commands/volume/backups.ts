@@ -1,3 +1,4 @@
+/** `swarm volume backups`: shows the backup status of all volumes, or lists the backups that a target stores. */
 import { nodeName } from '../../../model/node/name.js';
 import { doubtLine, type Doubt } from '../../../model/volume/doubts.js';
 import type { App } from '../../app.js';
@@ -36,10 +37,13 @@ export const addCommand: AddCommand = (command, app) => {
     );
 };
 
-/** `doubts`: about the data of all volumes, also of those without backups. */
+/**
+ * Also returns `doubts` for all volumes, including those without backups: warnings that a volume's data is uncertain,
+ * for example missing or split between copies.
+ */
 export async function readBackupStates(app: App): Promise<{ states: BackupState[]; doubts: Doubt[] }> {
   const [{ volumes: all }, targets] = await Promise.all([app.cluster.listVolumes({}), listTargets(app)]);
-  // Only the advice for a suspect backup names nodes.
+  // Node names are needed only in the advice for a suspect backup.
   const needsNames = all.some(({ backup_status }) => backup_status.suspect);
   const nodes = needsNames ? (await app.cluster.listNodes({})).nodes : [];
   const names = new Map(nodes.map((node) => [node.id, nodeName(node)]));

@@ -1,4 +1,7 @@
-/** What `swarm volume cp` has to do with the managers' records of volumes. */
+/**
+ * Connects `swarm volume cp` with the managers' records of volumes. A record names the node with the true copy (the
+ * authoritative copy, which tasks use). A stale copy is one that another copy has replaced.
+ */
 import { hasCode, messageOf, SwarmError } from '../../../lib/errors.js';
 import { involvesNode } from '../../../model/volume/activity.js';
 import { checkAdmits } from '../../../model/volume/arbiter.js';
@@ -8,7 +11,7 @@ import { copiesOf, copyRef, volumeRef } from '../../../model/volume/refs.js';
 import { nodeNames } from '../shared.js';
 import { listVolumes } from './records.js';
 
-/** Returns a warning if tasks have gone on with another copy than the source. */
+/** Returns a warning if the source is a stale copy. */
 export async function sourceWarnings(app: App, { node, name }: NodeVolume): Promise<string[]> {
   const copies = (await listVolumes(app)).flatMap(copiesOf);
   const source = copies.find((copy) => copy.nodeId === node.nodeId && copy.name === name);
@@ -18,14 +21,17 @@ export async function sourceWarnings(app: App, { node, name }: NodeVolume): Prom
   return [`${node.name}:${name} is a stale copy${where}`];
 }
 
-/** Throws as `checkAdmits`. The phase of a stack's restore makes no difference to a copy, so it is not fetched. */
+/**
+ * Throws if an operation on the destination volume conflicts with a copy. The phase of a stack's restore makes no
+ * difference to that decision, so it is not fetched.
+ */
 export async function checkDestination(app: App, { node, name }: NodeVolume): Promise<void> {
   for (const volume of await listVolumes(app))
     if (volume.name === name && involvesNode(volume, node.nodeId))
       checkAdmits({ stackBackups: new Map() }, volume, 'copy');
 }
 
-/** Tells the managers of the new copy. Returns warnings, and throws nothing, since the copy itself has succeeded. */
+/** Registers the new copy with the managers. Returns their errors as warnings, since the copy itself has succeeded. */
 export async function noteCopy(
   app: App,
   { node, name }: NodeVolume,

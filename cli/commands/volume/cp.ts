@@ -81,7 +81,9 @@ function check([from, to]: readonly [Side, Side], isTerminal: boolean): void {
 }
 const NAMES = 'the name of a file must end with .tar or .tar.gz, and that of a node with ":"';
 
-/** A path that begins with "/" or "." always belongs to this host, as in `swarm cp`. */
+/**
+ * Parses NODE:VOLUME or a local path. As in `swarm cp`, an operand that begins with "/" or "." is always a local path.
+ */
 function sideOf(text: string): Side {
   const at = text.indexOf(':');
   return at < 1 || /^[./]/.test(text) ? { path: text } : { node: text.slice(0, at), name: text.slice(at + 1) };

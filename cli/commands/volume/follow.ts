@@ -1,4 +1,4 @@
-/** Follows the operations that the leader carries out on volumes: moves, backups and restores. */
+/** Follows the operations that the leader runs on volumes: moves, backups and restores. */
 import type { Command } from 'commander';
 import { must } from '../../../lib/assert.js';
 import { nanosToMillis } from '../../../lib/clock.js';
@@ -22,9 +22,9 @@ export interface FollowFlags {
 }
 
 export interface Started {
-  /** The answer to the request that has stored the operation. */
+  /** The volume as returned by the request that started the operation. */
   volume: Volume;
-  /** How the user names the volume. */
+  /** The user's name for the volume. */
   ref: string;
 }
 
@@ -34,14 +34,14 @@ export const addFollowOptions = (command: Command, app: App): Command =>
     .option('-d, --detach', 'Exit immediately instead of waiting for the result')
     .option('-q, --quiet', 'Suppress progress output');
 
-/** Ends a dry run. `fields`: the same as `text`, for the result. */
+/** Prints the outcome of a dry run: `text` for people, or `fields` with `--format json`. */
 export function showPreview({ io, result }: App, text: string, fields: object): ExitCode {
   result.add({ status: 'planned', ...fields });
   if (!result.isAsked) io.out(text);
   return exitCodes.done;
 }
 
-/** Returns the fields of the result that all operations on data have. */
+/** Returns the fields of the JSON result that all operations on volumes and stacks have. */
 export const operationFields = ({ id, state, message, paused }: VolumeOperation | StackOperation) =>
   state === 'running'
     ? { status: state, operation: id }
@@ -50,7 +50,10 @@ export const operationFields = ({ id, state, message, paused }: VolumeOperation 
 export const operationError = ({ state }: VolumeOperation | StackOperation, why: string): SwarmError =>
   swarmError(state === 'cancelled' ? 'OPERATION_CANCELLED' : 'OPERATION_FAILED', { why });
 
-/** Shows progress until the operations have ended, and then their results. After Ctrl-C, they continue. */
+/**
+ * Shows progress until the operations have finished, and then their results. After Ctrl-C, the operations continue in
+ * the background.
+ */
 export async function follow(app: App, started: readonly Started[], flags: FollowFlags): Promise<ExitCode> {
   const { io } = app;
   const followed = started.map(({ volume, ref }) => new Followed(volume, ref));
@@ -94,7 +97,7 @@ class Followed {
     this.ref = ref;
     this.#volume = volume;
     this.backups = volume.backup_status;
-    // A short operation may have ended before the answer.
+    // A short operation may have finished, and moved to the history, before the response was sent.
     this.operation = must(volume.operation ?? volume.history.at(-1), 'the operation that was requested');
   }
 

@@ -1,3 +1,4 @@
+/** `swarm volume ls`: combines the managers' records of volumes with the volumes that each node's engine reports. */
 import type { EngineVolume } from '../../../engine/archives/volume-folder.js';
 import { SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -81,7 +82,7 @@ async function readStored(app: App): Promise<Omit<Listing, 'answers' | 'anonymou
   };
 }
 
-/** Measuring takes a node some time, so all of them do it at once. */
+/** Measuring sizes is slow, so all nodes are queried concurrently. */
 async function askNodes(app: App, refs: readonly string[], withSizes: boolean) {
   const engine = new NodeEngine(app);
   const nodes = await findNodes(app, refs);
@@ -99,7 +100,7 @@ async function askNodes(app: App, refs: readonly string[], withSizes: boolean) {
   return { answers, anonymous, code };
 }
 
-/** The list is useful without the sizes, which an old or slow node does not tell. */
+/** Returns no sizes for a node that is too old or too slow, since the list is useful without them. */
 async function measure({ cluster }: App, nodeId: string): Promise<[string, NodeVolumes['bytes']]> {
   try {
     const { bytes } = await cluster.measureVolumes({ ref: nodeId }, { timeoutMs: limits.volume_survey_ms });
@@ -110,7 +111,7 @@ async function measure({ cluster }: App, nodeId: string): Promise<[string, NodeV
   }
 }
 
-/** An older manager does not know them. */
+/** Returns an empty list on errors, because an older manager does not track anonymous volumes. */
 async function anonymousVolumes({ cluster }: App, node_ids: string[]): Promise<AnonymousVolume[]> {
   try {
     return (await cluster.listAnonymousVolumes({ node_ids })).volumes;

@@ -1,4 +1,4 @@
-/** What lists tell people about the data of services, on stderr. */
+/** Notes about the data of services, which list commands print on stderr. */
 import { taskReason } from '../../../model/reasons.js';
 import { isJob } from '../../../model/service/mode.js';
 import { taskName } from '../../../model/task/name.js';
@@ -14,7 +14,10 @@ import { backupLines } from '../../render/volume-records.js';
 import { listRequest, listTasks, type ListOptions } from '../shared.js';
 import { doubtsAbout, listVolumes } from './records.js';
 
-/** Reports tasks that wait for their data, doubts about it, and failed backups. Scripts request a format or only ids. */
+/**
+ * Reports tasks that wait for their volume, doubts about the data in volumes, and failed backups. Prints nothing for
+ * scripts, which pass --format or --quiet.
+ */
 export async function noteVolumes(
   app: App,
   rows: readonly ServiceRow[],
@@ -34,7 +37,7 @@ export async function noteVolumes(
   app.io.err(asLines([...waiting, ...doubts.map(doubtLine), ...backupLines(own, app.io.clock.now())]));
 }
 
-/** The error of such a task names the commands that end the wait. */
+/** Returns the status error of each waiting task, which names the commands that end the wait. */
 async function waitingLines(app: App, rows: readonly ServiceRow[]): Promise<string[]> {
   const short = rows.filter(({ service, running, desired }) => running < desired || isJob(service.spec));
   if (short.length === 0) return [];
@@ -45,7 +48,10 @@ async function waitingLines(app: App, rows: readonly ServiceRow[]): Promise<stri
     .sort(naturalOrder);
 }
 
-/** Names the services that would start without their data, if nobody has chosen that. */
+/**
+ * If nobody has set the swarm's --on-loss policy, warns about the services that would start without their data after
+ * the loss of a node.
+ */
 export async function warnOfUnchosen(app: App): Promise<void> {
   const facts = await volumeFacts(contextOf(app));
   if (facts?.cluster.spec.on_loss !== 'inherit' || facts.volumes.length === 0) return;

@@ -6,7 +6,10 @@ import type { App } from '../../app.js';
 
 export const VOLUME_REF = 'its name, or NODE:VOLUME if several nodes have separate data under the name';
 
-/** Returns what is uncertain about these volumes. `all`: the records of the cluster, if the caller has them. */
+/**
+ * Returns the "doubts" about these volumes: warnings that their data is uncertain, for example missing or split between
+ * copies. Pass `allVolumes` if the cluster's records are already fetched.
+ */
 export async function doubtsAbout(app: App, volumes: readonly Volume[], all?: readonly Volume[]): Promise<Doubt[]> {
   if (volumes.every((volume) => doubtKinds(volume).length === 0)) return [];
   const { nodes } = await app.cluster.listNodes({});
@@ -19,7 +22,7 @@ export async function listAllServices({ cluster }: App): Promise<Service[]> {
   return (await cluster.listServices({})).services.flatMap(({ service }) => service ?? []);
 }
 
-/** An older manager has no records. */
+/** Returns an empty list for an older manager, which keeps no records of volumes. */
 export async function listVolumes({ cluster }: App): Promise<Volume[]> {
   try {
     return (await cluster.listVolumes({})).volumes;

@@ -102,12 +102,12 @@ Examples:
     );
 };
 
-/** Returns the request's fields for the moment, and tells the user how a time was understood. */
+/** Returns the request's fields for a point-in-time recovery, and prints how the time of --at was interpreted. */
 async function momentFor(app: App, options: Options): Promise<{ at: string; before_revision: number }> {
   const { io } = app;
   const before_revision = options.beforeRevision === undefined ? 0 : parseRevision(options.beforeRevision);
   const at = options.at === undefined ? undefined : pastMoment(app, options.at);
-  // An older manager would ignore both, and restore the last backup.
+  // An older manager would ignore both fields, and restore the last backup.
   if (at !== undefined || before_revision > 0)
     checkLevel(await app.cluster.getCluster({}), { name: 'point-in-time recovery', level: MOMENTS_LEVEL });
   if (at === undefined) return { at: '', before_revision };

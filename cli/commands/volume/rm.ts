@@ -1,3 +1,7 @@
+/**
+ * `swarm volume rm`: removes copies of volumes from nodes. A stale copy has been replaced by another copy. A split copy
+ * may have data that the copy in use lacks.
+ */
 import { checkVolumeName } from '../../../engine/archives/volume-name.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -14,7 +18,7 @@ interface Options {
   force?: boolean;
 }
 
-/** `shown`: NODE:VOLUME. */
+/** `label` is NODE:VOLUME, for output. */
 interface Target {
   node: string;
   name: string;

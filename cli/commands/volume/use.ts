@@ -1,3 +1,7 @@
+/**
+ * `swarm volume use`: chooses the true copy of a volume (the authoritative copy, which tasks use). The other copies
+ * become stale.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { someOf } from '../../../lib/some-of.js';

@@ -1,4 +1,7 @@
-/** Installs swarm-ts on the host where this runs, and replaces its daemon. */
+/**
+ * The installer's logic: installs swarm-ts on the host where this code runs, and restarts the host's daemon with
+ * another build (an exact version of swarm-ts).
+ */
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -18,11 +21,14 @@ import { nodeOf, prefixOf, runtimeOf, InstalledVersions, unpackedAt } from './ve
 interface Setup {
   program: string;
   stateDir: string;
-  /** Unset with systemd, whose unit has the flags. */
+  /** The daemon's launch options. Unset with systemd, whose unit has the flags. */
   launch?: Launch;
 }
 
-/** On disk from before a restart until the upgrade is finished or undone. A daemon that has ended tells no flags. */
+/**
+ * Stored on disk from before a restart until the upgrade is finished or rolled back. It includes the setup, since a
+ * daemon that has exited cannot report its flags.
+ */
 interface Note {
   from: Release;
   setup: Setup;
@@ -31,7 +37,7 @@ interface Note {
 export interface Place {
   io: Omit<DaemonIo, 'swarmd'>;
   socket: string;
-  /** As in `Request`. */
+  /** The path of the Node.js for a new build. Undefined if the build uses the host's own Node.js. */
   runtime: string | undefined;
   noteFile: string;
 }
@@ -49,7 +55,7 @@ export class HostInstaller implements Omit<Installer, 'status' | 'view' | 'unloc
     this.#versions = new InstalledVersions(prefix, place.io.runHelper);
   }
 
-  /** Looks at the host as it is now, for one request. */
+  /** Inspects the host's current state. Each request gets a new instance. */
   static async open(place: Place): Promise<HostInstaller> {
     const { noteFile } = place;
     const note = existsSync(noteFile) ? (JSON.parse(readFileSync(noteFile, 'utf8')) as Note) : undefined;
@@ -74,7 +80,7 @@ export class HostInstaller implements Omit<Installer, 'status' | 'view' | 'unloc
   }
 
   async unpack(archive: string): Promise<string> {
-    // After a restart, nothing tells any more where the old version was unpacked.
+    // A release that was unpacked by hand is copied in first: after a restart, nothing shows where it was.
     const unpacked = unpackedAt(this.#setup?.program ?? '');
     if (unpacked !== undefined) await this.#versions.add(filesOf(unpacked), runtimeOf(unpacked));
     return this.#versions.add(await filesIn(Buffer.from(archive, 'base64'), 'this'), this.#place.runtime);
@@ -119,7 +125,7 @@ export class HostInstaller implements Omit<Installer, 'status' | 'view' | 'unloc
     const swarmd = [nodeOf(folder), ...DAEMON_FLAGS, join(folder, PROGRAMS.swarmd)] as const;
     await restartDaemon({ ...io, swarmd }, socket, { last: this.#setup?.launch });
     if (unlockKey === '') return;
-    // If this fails, the command finds the manager locked.
+    // A failure is ignored here: the command will find the manager locked.
     await io.runHelper(nodeOf(folder), ['--', join(folder, PROGRAMS.swarm), '--host', socket, 'unlock'], unlockKey);
   }
 
@@ -134,7 +140,7 @@ export class HostInstaller implements Omit<Installer, 'status' | 'view' | 'unloc
   }
 }
 
-/** Asks in the order of `restartDaemon`. */
+/** Looks for a background daemon first, and then for a systemd unit, in the same order as `restartDaemon`. */
 function setupOf({ io, socket }: Place, note: Note | undefined): Setup | undefined {
   const daemon = backgroundDaemonAt(socket);
   if (daemon) return { program: daemon.program, stateDir: daemon.stateDir, launch: daemon };
@@ -151,7 +157,7 @@ function obstacleOf(setup: Setup | undefined): string | undefined {
   return `its swarmd is ${setup.program}, which neither "npm install -g" nor a swarm command has installed`;
 }
 
-/** Debian's Node.js may come without npm, whose prefix is /usr/local there. */
+/** Debian's Node.js may come without npm. The fallback is npm's prefix on Debian. */
 async function npmPrefix({ io }: Place): Promise<string> {
   const { code, output } = await io.runHelper('npm', ['prefix', '--global'], '');
   return code === 0 ? output.trim() : '/usr/local';

@@ -1,6 +1,7 @@
 /**
- * The program that a command sends to a host. So it has the version of the command, whatever the
- * host has installed, and whatever is wrong with a new package.
+ * The entry point of the installer: the program that a command uploads to a host, and runs once for each request (JSON
+ * on stdin, JSON on stdout). So the installer always has the command's version, whatever the host has installed, and
+ * whatever is wrong with a new package.
  */
 import { existsSync } from 'node:fs';
 import { json } from 'node:stream/consumers';
@@ -60,7 +61,7 @@ function view(socket: string): Promise<SwarmView> {
   }).finally(() => client.close());
 }
 
-// A request that has begun is carried out, also without its command: a host must not be left without a daemon.
+// A request runs to completion even if the command disconnects: a host must not be left without a daemon.
 process.on('SIGHUP', () => undefined);
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
 process.umask(0o022); // users other than root run `swarm` too

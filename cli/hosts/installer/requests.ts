@@ -1,4 +1,7 @@
-/** What a command can ask of the installer on a host. Everything travels as JSON, and archives in base64. */
+/**
+ * The protocol between a command and the installer that it uploads to a host. All messages are JSON, with archives in
+ * base64. A "build" is an exact version of swarm-ts.
+ */
 import type { LocalStatus } from '../../../proto/gen/swarm/v1/LocalStatus.js';
 import type { Release } from '../release.js';
 import type { SwarmView } from '../view.js';
@@ -8,53 +11,62 @@ export interface Survey {
   builds: string[];
   /** Whether the state directory belongs to a node of some swarm. */
   hasIdentity: boolean;
-  /** Why the installer cannot replace the daemon. */
+  /** Set if the installer cannot replace the daemon, with the reason. */
   obstacle?: string;
-  /** The free space where the programs are, and where the daemon's state is. */
+  /** The free disk space for the programs, and for the daemon's state. */
   room: Record<'programs' | 'state', { folder: string; bytes: number }>;
-  /** What ran before an upgrade that has neither been finished nor undone. */
+  /** The release that ran before an upgrade that has been neither finished nor rolled back. */
   upgradingFrom?: Release;
 }
 
 export interface Restart {
-  /** With autolock: unlocks a manager right after its start, even if the command has lost its connection by then. */
+  /**
+   * With autolock, the installer unlocks a manager right after its start, even if the command has lost its connection
+   * by then. Otherwise "".
+   */
   unlockKey: string;
 }
 
 export interface Switch extends Restart {
   from: Release;
   to: string;
-  /** Whether to start `from` again at once, if `to` does not start. */
+  /** Whether to roll back to `from` at once if the build `to` does not start. */
   mayGoBack: boolean;
 }
 
 export interface Installer {
-  /** Asks the daemon. Undefined if none answers. */
+  /** Returns the daemon's status, or undefined if no daemon responds. */
   status(): Promise<LocalStatus | undefined>;
-  /** Asks the host's manager. */
+  /** Returns the swarm as the host's manager sees it. */
   view(): Promise<SwarmView>;
   /** Unlocks the host's manager. */
   unlock(request: Restart): Promise<void>;
-  /** Changes nothing. */
+  /** Describes the host's installation. Changes nothing. */
   survey(): Promise<Survey>;
   /** Returns the package of a build that the host has. */
   pack(build: string): Promise<string>;
-  /** Puts a package beside the others, and checks that its programs start. Returns its build. */
+  /** Unpacks a package next to the existing builds, and checks that its programs start. Returns the package's build. */
   unpack(archive: string): Promise<string>;
-  /** Restarts the daemon with another build. `swarm` on the host stays as it is. Returns why it has failed, or "". */
+  /**
+   * Restarts the daemon with another build. The host's `swarm` command is not changed. Returns the error message, or ""
+   * on success.
+   */
   switchTo(request: Switch): Promise<string>;
   /** Undoes `switchTo`. */
   goBack(request: Restart): Promise<void>;
-  /** Makes a build the host's `swarm` and `swarmd`. Returns the folder of the two. */
+  /** Makes a build the host's `swarm` and `swarmd` commands. Returns the folder that contains both. */
   adopt(build: string): Promise<string>;
-  /** Forgets what ran before `switchTo`. */
+  /** Deletes the record of what ran before `switchTo`, which ends the upgrade. */
   finish(): Promise<void>;
 }
 
 export interface Request {
   /** The control socket of the host's daemon. */
   socket: string;
-  /** For `unpack`: the Node.js that the version gets, as a file on the host. Undefined: it uses the host's own. */
+  /**
+   * For `unpack`: the path on the host of the Node.js for the new build. Undefined if the build uses the host's own
+   * Node.js.
+   */
   runtime: string | undefined;
   method: keyof Installer;
   argument: unknown;

@@ -1,11 +1,11 @@
 /**
- * The versions of swarm-ts on a host, below the prefix of npm:
+ * The versions of swarm-ts on a host, below npm's prefix:
  *
  *     lib/swarm-ts/BUILD/           a version, with its own Node.js if the host has none (runtime/layout.ts)
  *     lib/node_modules/swarm-ts     a link to the installed version, or the folder that npm has installed
- *     bin/swarm, bin/swarmd         links through it
+ *     bin/swarm, bin/swarmd         links through lib/node_modules/swarm-ts
  *
- * The last two lines are as npm has them, so `npm install -g` can replace them at any time.
+ * The last two are laid out as npm does it, so `npm install -g` can replace them at any time.
  */
 import {
   copyFileSync,
@@ -31,20 +31,26 @@ import { modeOf, type Files } from '../archive.js';
 import { isBuild, PROGRAMS } from '../release.js';
 import { LAUNCHERS } from '../runtime/layout.js';
 
-/** For the trial of a package. A small and busy host is slow, but its package is not broken. */
+/**
+ * The timeout for the test start of a package. It is long, since a small, busy host is slow even if the package is
+ * fine.
+ */
 const START_TIMEOUT: Millis = 3 * MINUTE;
 
-/** Returns the prefix below which npm or `InstalledVersions` has put this main file, or undefined if neither has. */
+/**
+ * Returns the prefix below which npm or `InstalledVersions` has installed `program`, the main file of swarmd. Returns
+ * undefined if neither has installed it.
+ */
 export const prefixOf = (program: string): string | undefined =>
   /^(.*)\/lib\/(?:node_modules\/swarm-ts|swarm-ts\/[^/]+)\/dist\/bundle\/node\/main\.js$/.exec(program)?.[1];
 
-/** Returns the folder of this main file, if somebody has unpacked the archive of a release there. */
+/** Returns the top folder of `program`, the main file of swarmd, if a release archive was unpacked there by hand. */
 export function unpackedAt(program: string): string | undefined {
   const folder = program.slice(0, -`/${PROGRAMS.swarmd}`.length);
   return program !== '' && prefixOf(program) === undefined && runtimeOf(folder) !== undefined ? folder : undefined;
 }
 
-/** Returns the Node.js in the folder of a version. */
+/** Returns the Node.js that is bundled in a version's folder, if there is one. */
 export const runtimeOf = (folder: string): string | undefined => [join(folder, RUNTIME_FILE)].find(existsSync);
 
 /** Returns the Node.js that runs a version. */
@@ -63,7 +69,7 @@ export class InstalledVersions {
     this.#run = run;
   }
 
-  /** Returns the folder of each build. `other`: a version that lies elsewhere. */
+  /** Returns the folder of each build. `extraFolder` has a version that is installed elsewhere. */
   async folders(other?: string): Promise<Map<string, string>> {
     const folders = new Map(this.#kept().map((build) => [build, join(this.root, build)]));
     for (const folder of [isLink(this.#installed) ? undefined : this.#installed, other]) {
@@ -74,7 +80,7 @@ export class InstalledVersions {
     return folders;
   }
 
-  /** Adds a version, whole or not at all. `runtime`: its Node.js. Returns its build. Throws PACKAGE_INVALID. */
+  /** Adds a version atomically, with `runtime` as its Node.js. Returns the version's build. Throws PACKAGE_INVALID. */
   async add(files: Files, runtime?: string): Promise<string> {
     const draft = join(this.root, '.draft');
     const placeOf = (path: string): string => {
@@ -92,7 +98,7 @@ export class InstalledVersions {
       const trial = await this.#try(draft);
       if ('failure' in trial) throw swarmError('PACKAGE_INVALID', { what: 'this', why: trial.failure });
       const { build } = trial;
-      await this.#run('sync', ['-f', draft], ''); // after a power failure, the unit must not name empty files
+      await this.#run('sync', ['-f', draft], ''); // a power failure must not leave empty files
       this.#place(draft, build);
       return build;
     } finally {
@@ -100,7 +106,7 @@ export class InstalledVersions {
     }
   }
 
-  /** Makes a version the installed one. Keeps the one before it, and removes the others. */
+  /** Makes a version the installed one. Keeps the previous version, and removes all others. */
   async install(build: string): Promise<void> {
     for (const path of Object.keys(PROGRAMS).map((name) => join(this.bin, name)))
       if (existsSync(path) && !isLink(path)) throw new Error(`${path} is another program: move it away`);
@@ -116,7 +122,7 @@ export class InstalledVersions {
     for (const other of this.#kept()) if (other !== build && other !== before) remove(join(this.root, other));
   }
 
-  /** Returns undefined if no version there starts. */
+  /** Returns the build in a folder, or undefined if the folder has no version that starts. */
   async #buildIn(folder: string): Promise<string | undefined> {
     if (!existsSync(folder)) return undefined;
     const trial = await this.#try(folder);
@@ -141,7 +147,7 @@ export class InstalledVersions {
     const build = swarmd.output.trim();
     if (swarm.code === 0 && swarmd.code === 0 && isBuild(build)) return { build };
     const [name, { output }] = swarm.code === 0 ? ['swarmd', swarmd] : ['swarm', swarm];
-    // Node.js prints the line of code first, which is a whole file in a bundle.
+    // Picks the error's line, since Node.js first prints the failing source line, which in a bundle is the whole file.
     const said = /^\w*Error\b.*/m.exec(output)?.[0] ?? ellipsis(output.trim(), 300);
     return { failure: `its ${name} does not start (${said})` };
   }
@@ -150,14 +156,17 @@ export class InstalledVersions {
 const isLink = (path: string): boolean => lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true;
 const remove = (path: string): void => rmSync(path, { recursive: true, force: true });
 
-/** Gives a file a second name, which takes no room. Copies it to another disk, and if another user could change it. */
+/**
+ * Hard-links a file, to save space. Copies the file instead if it is on another file system, or if another user could
+ * change it.
+ */
 function share(file: string, path: string): void {
   const copy = (): void => copyFileSync(file, path);
   if (statSync(file).uid === process.getuid?.()) trySystemCall(() => linkSync(file, path), copy);
   else copy();
 }
 
-/** Creates or replaces a link in one step. */
+/** Creates or replaces a symlink atomically. */
 function link(path: string, target: string): void {
   const draft = join(dirname(path), '.swarm-ts-link');
   mkdirSync(dirname(path), { recursive: true });

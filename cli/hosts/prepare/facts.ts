@@ -1,4 +1,7 @@
-/** What a plan needs to know of a host. */
+/**
+ * Collects the facts about a host that are needed to plan its preparation as a node: a shell script prints them, and
+ * `parseHostFacts` parses its output.
+ */
 import { isIP } from 'node:net';
 import { familyOf, PACKAGE_MANAGERS, TOOLS, type Family, type Tool } from '../../../host/distributions.js';
 import { FIREWALLS, type Firewall } from './firewalls.js';
@@ -11,26 +14,26 @@ export type EngineState =
 export interface Facts {
   /** As uname prints it. */
   system: string;
-  /** For people, such as "Debian GNU/Linux 12 (bookworm)". */
+  /** The name for display, such as "Debian GNU/Linux 12 (bookworm)". */
   distribution: string;
   family: Family;
   hasSystemd: boolean;
   engine: EngineState;
   missingTools: Tool[];
   lacksLibatomic: boolean;
-  /** The release of the running kernel, if it lacks a module that networks or the engine need. */
+  /** The running kernel's release, if that kernel lacks a module that networks or the engine need. */
   incompleteKernel: string | undefined;
-  /** Packages whose installation has begun and not ended. */
+  /** Packages whose installation was interrupted. */
   unfinished: string[];
-  /** The active one, with the lines of its `list`. */
+  /** The active firewall, with its rules as its list command prints them. */
   firewall: { kind: Firewall; rules: string[] } | undefined;
-  /** With the name of the interface, or "" if the host cannot tell it. */
+  /** The host's addresses. `interface` is "" if the host cannot report the interface's name. */
   addresses: { address: string; interface: string }[];
   /** The address from which the host reaches the manager. */
   source: string | undefined;
 }
 
-/** The last two are for the rules of iptables. */
+/** The last two modules are for iptables rules. */
 const MODULES = ['br_netfilter', 'vxlan', 'nft_compat', 'xt_conntrack'];
 
 const OF_FIREWALLS = FIREWALLS.map(
@@ -38,8 +41,8 @@ const OF_FIREWALLS = FIREWALLS.map(
 );
 
 /**
- * Prints one fact on each line, and changes nothing. `$1`: the IP address of a manager, if there is one. An engine that
- * does not run still tells its version.
+ * Prints one fact on each line, and changes nothing. `$1` is the IP address of a manager, if there is one. `dockerd
+ * --version` gives the engine's version even if the engine does not run.
  */
 export const FACTS_SCRIPT = `exec 2>/dev/null; export LC_ALL=C
 echo "system=$(uname -s)"

@@ -1,4 +1,4 @@
-/** The firewalls in which we open the ports between nodes. */
+/** The host firewalls (ufw, firewalld) in which we can open the ports between nodes. */
 import { isIPv6 } from 'node:net';
 
 export interface Ports {
@@ -9,7 +9,7 @@ export interface Ports {
 
 export const ANYWHERE = 'any';
 
-/** Lets one address in, or all: ANYWHERE. */
+/** Allows one source address, or all if `from` is ANYWHERE. */
 export interface Rule extends Ports {
   from: string;
 }
@@ -18,11 +18,11 @@ export interface Firewall {
   name: string;
   /** A script that succeeds if the firewall is active. */
   isActive: string;
-  /** A script that prints the rules which outlast a reboot. */
+  /** A script that prints the persistent rules. */
   list: string;
-  /** Returns a rule as `list` prints it, and as `add` takes it. */
+  /** Formats a rule as `listScript` prints it, and as `addScript` takes it. */
   spelled(rule: Rule): string;
-  /** A script that adds its arguments as rules, at once and for later boots. A rule may be there already. */
+  /** A script that adds its arguments as rules, both to the running firewall and persistently. It is idempotent. */
   add: string;
 }
 
@@ -48,8 +48,9 @@ const FIREWALLD: Firewall = {
   isActive: 'firewall-cmd --quiet --state',
   list: 'firewall-cmd --permanent --list-rich-rules',
   spelled: (rule) => `rule ${sourceOf(rule)}port port="${rangeOf(rule)}" protocol="${rule.protocol}" accept`,
-  // A node's packets may arrive in any zone. A reload would drop the engine's rules, so each rule is added twice. What
-  // `list` reads is written last.
+  // A node's packets may arrive in any zone. A reload would drop the engine's rules, so each rule is added twice: to
+  // the running and to the permanent configuration. The default zone's permanent rules, which `listScript` reads, are
+  // written last.
   add: `for rule; do shift; set -- "$@" "--add-rich-rule=$rule"; done
 default=$(firewall-cmd --get-default-zone) || exit
 for zone in $(firewall-cmd --get-active-zones | sed -n 's/^\\([^ ]\\+\\).*/\\1/p' | grep -vx -e docker -e trusted -e "$default") "$default"; do

@@ -1,4 +1,4 @@
-/** The addresses and ports by which nodes reach each other. Pure. */
+/** Computes the addresses and ports by which nodes reach each other. No I/O. */
 import { isIP } from 'node:net';
 import { canonicalAddress } from '../../../lib/ip.js';
 import { isPrivateAddress } from '../../../model/dns/addresses.js';
@@ -7,7 +7,10 @@ import type { Node } from '../../../proto/types.js';
 import type { Facts } from './facts.js';
 import type { Ports } from './firewalls.js';
 
-/** The flags of `swarm join` that name an address or an interface, each with or without a port. "": not given. */
+/**
+ * The flags of `swarm join` that name an address or an interface, each with or without a port. "" if a flag is not
+ * given.
+ */
 export interface AddressChoice {
   listen_addr: string;
   advertise_addr: string;
@@ -27,7 +30,7 @@ export function portsBetween(nodes: readonly Node[], dataPathPort: number, { lis
   ];
 }
 
-/** Returns those of `portsBetween` that may be open to all: mutual TLS and WireGuard, but not VXLAN. */
+/** Returns the ports of `listNodePorts` that are safe to open to everybody: mutual TLS and WireGuard, but not VXLAN. */
 export const authenticatedAmong = (ports: readonly Ports[]): Ports[] =>
   ports.map((each) => ({ ...each, first: each.last }));
 
@@ -39,18 +42,19 @@ export function addressesOfNode({ status, manager_status, description }: Node): 
   return addressesAmong([status.addr, split(manager_status?.addr ?? '').host, description?.data_path_addr ?? '']);
 }
 
-/** Returns the addresses that a host will have as a node. `manager`: the IP address at which it joins. */
+/** Returns the addresses that a host will have as a node. `manager` is the IP address of the manager that it joins. */
 export function addressesOfNewcomer({ addresses, source }: Facts, manager: string, choice: AddressChoice): string[] {
   const usable = addresses.filter(({ address }) => isIP(address) === isIP(manager));
   const chosen = [choice.listen_addr, choice.advertise_addr, choice.data_path_addr].flatMap((flag) => {
     const { host } = split(flag);
     return [host, ...usable.filter((each) => host !== '' && each.interface === host).map(({ address }) => address)];
   });
-  // A host without the program ip cannot tell its route. Its later addresses may be those of the engine's bridges.
+  // A host without the `ip` program cannot report its route. Only its first address is used then, since later ones may
+  // belong to the engine's bridges.
   return addressesAmong([source ?? usable[0]?.address ?? '', ...chosen]);
 }
 
-/** Leaves out names of interfaces, and what stands for every address. */
+/** Drops interface names, wildcard addresses and duplicates. */
 const addressesAmong = (texts: readonly string[]): string[] =>
   [...new Set(texts.filter((text) => isIP(text)).map(canonicalAddress))].filter(
     (address) => address !== '0.0.0.0' && address !== '::',

@@ -1,4 +1,4 @@
-/** Decides from the facts of a host what must be done there, so that it can be a node. Pure. */
+/** Plans the steps that prepare a host to be a node, from the host's facts. No I/O. */
 import { someOf } from '../../../lib/some-of.js';
 import { isOlder } from '../release.js';
 import type { NeededRuntime } from '../runtime/on-host.js';
@@ -16,37 +16,37 @@ import { authenticatedAmong } from './peers.js';
 export const OLDEST_ENGINE = '20.10';
 
 export type Step =
-  /** `modules`: the package of the running kernel's modules, with its version. */
+  /** `modules` names the package with the running kernel's modules, including its version. */
   | { kind: 'install'; manager: PackageManager; engine: EnginePackages | undefined; tools: string[]; modules: string[] }
-  /** `advice`: a sentence on the likely cause, if the start fails. */
+  /** `advice` is a sentence about the likely cause, shown if the start fails. */
   | { kind: 'start'; advice?: string }
   | { kind: 'open'; firewall: Firewall; rules: Rule[] }
-  /** `words`: which Node.js, and from where. */
+  /** `description` says which Node.js is installed, and from where. */
   | { kind: 'runtime'; words: string };
 
 export interface Plan {
   steps: Step[];
-  /** What only the user can put right, in sentences. */
+  /** Problems that only the user can fix, as sentences. */
   obstacles: string[];
 }
 
-/** Whom a host must let in. */
+/** The nodes that a host's firewall must allow. */
 export interface Peers {
   addresses: readonly string[];
   ports: readonly Ports[];
-  /** Some are behind NAT, so their addresses are unknown, and may change. */
+  /** Whether some of the nodes are behind NAT, so that their addresses are unknown and may change. */
   areBehindNat?: boolean;
 }
 
 export interface PlanOptions {
   /** The user has named an engine, which swarmd checks itself. */
   hasOwnEngine: boolean;
-  /** The Node.js that comes with swarm-ts, if the host has none that fits. */
+  /** The Node.js that comes with swarm-ts, if the host has no suitable one. */
   runtime: NeededRuntime | undefined;
   peers: Peers;
 }
 
-/** The plan for a host that is to become a node. */
+/** Returns the plan for a host that is to become a node. */
 export function planFor(facts: Facts, { hasOwnEngine, runtime, peers }: PlanOptions): Plan {
   if (facts.system !== 'Linux') return { steps: [], obstacles: [`It runs ${facts.system}, and a node needs Linux.`] };
   const need = hasOwnEngine ? {} : engineNeedOf(facts);
@@ -92,7 +92,7 @@ function engineNeedOf({ engine, family, hasSystemd, unfinished }: Facts): Engine
 export const tooOld = (engine: string): string =>
   `${engine} is too old: ${OLDEST_ENGINE} is needed. For a newer one, ${fromDocker()}`;
 
-/** Without a package manager that we know, swarmd names the missing tools. */
+/** Plans nothing if the package manager is unknown. swarmd then reports the missing tools. */
 function installing(
   { family: { manager }, missingTools, unfinished, incompleteKernel }: Facts,
   engine: EnginePackages | undefined,
@@ -107,7 +107,7 @@ function installing(
   return engine || tools.length + modules.length > 0 ? [{ kind: 'install', manager, engine, tools, modules }] : [];
 }
 
-/** All that a node needs when others join. */
+/** Plans the missing firewall rules. These are also the only steps for an existing node when other hosts join. */
 export function opening({ firewall }: Facts, { addresses, ports, areBehindNat }: Peers): Step[] {
   if (!firewall) return [];
   const named = addresses.flatMap((from) => ports.map((each) => ({ ...each, from })));
@@ -118,7 +118,10 @@ export function opening({ firewall }: Facts, { addresses, ports, areBehindNat }:
   });
 }
 
-/** Whether no node can start without a step. Tools serve only some tasks, and the user may have opened the ports. */
+/**
+ * Whether a node cannot start without this step. Other steps are optional: tools are needed only by some tasks, and the
+ * user may have opened the ports already.
+ */
 export const isNeeded = (step: Step): boolean => step.kind === 'start' || step.kind === 'runtime';
 
 export function inWords(step: Step): string {

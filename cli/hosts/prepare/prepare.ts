@@ -1,4 +1,4 @@
-/** Shows the plans of hosts, asks, and carries them out side by side. */
+/** Shows the preparation plans of hosts, asks for confirmation, and runs them in parallel. */
 import { messageOf, SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
@@ -11,13 +11,13 @@ import { carryOut } from './steps.js';
 import type { HostPlan } from './survey.js';
 
 export interface Job extends HostPlan {
-  /** Installs swarm-ts after the steps. Unset for a node that only lets others in. */
+  /** Installs swarm-ts after the steps. Unset for an existing node that only opens its firewall. */
   install?: () => Promise<void>;
 }
 
 /**
- * No host changes before the user has agreed, or if one of them has an obstacle. `yes`: the user has agreed beforehand.
- * Throws HOST_LACKS, NOT_PREPARED.
+ * No host is changed before the user has confirmed, or if any host has an obstacle. `yes` skips the question. Throws
+ * HOST_LACKS, NOT_PREPARED.
  */
 export async function prepare(app: App, jobs: readonly Job[], yes: boolean): Promise<void> {
   const hindered = jobs.filter(({ obstacles }) => obstacles.length > 0);
@@ -51,15 +51,15 @@ function show(io: Io, plans: readonly HostPlan[]): void {
     io.err(asLines([`On ${host.name}, ${distribution}:`, ...steps.map((step) => `  ${inWords(step)}`)]));
 }
 
-/** Only a person is asked. The input of a script may be the rest of that script. */
+/** Asks only if stdin is a terminal. In a script, stdin may be the rest of that script. */
 const agrees = async (app: App, question: string): Promise<boolean> =>
   (await app.io.terminal()).isTyped && confirm(app, question);
 
-/** A host that fails stops no other, so that the next run has less to do. */
+/** A failure on one host does not stop the others, so that the next run has less to do. */
 async function sideBySide(io: Io, jobs: readonly Job[]): Promise<void> {
   const display = displayOf(io);
   const lines = new Map<Job, string>();
-  // The display would overwrite a line that is written meanwhile.
+  // Warnings are printed at the end, since the progress display would overwrite them.
   const warnings: string[] = [];
   const failures = await mapConcurrently(jobs, limits.hosts_at_once_max, async (job) => {
     const { host, steps, install } = job;

@@ -1,6 +1,7 @@
 /**
- * Offers to let visitors through the firewalls of hosts that become nodes. It is no step of their plans: a user who
- * agrees to the engine may still want the ports closed, and no node needs them to join.
+ * Offers to open the reverse proxy's ports (80 and 443) in the firewalls of hosts that become nodes. This is a separate
+ * question from the preparation plan: a user who agrees to install the engine may still want the ports closed, and no
+ * node needs them to join.
  */
 import { SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -30,8 +31,9 @@ ${Object.entries(COMMANDS)
 true`;
 
 /**
- * Returns what stays blocked. Never fails, and never waits long for an answer: the caller may be a script. Only a person
- * who has read the question overrules an administrator's choice of whom to let in.
+ * Returns the ports that stay blocked. Never fails, and the question has a timeout, since the caller may be a script.
+ * Ports that an administrator has opened to some addresses only are not opened by `yes`: that needs an interactive
+ * confirmation.
  */
 export async function offerProxyPorts(app: App, hosts: readonly Reached[], yes: boolean): Promise<BlockedPorts[]> {
   const found = (await mapConcurrently(hosts, limits.hosts_at_once_max, findBlocks)).flat();
@@ -41,7 +43,10 @@ export async function offerProxyPorts(app: App, hosts: readonly Reached[], yes: 
   return (await mapConcurrently(found, limits.hosts_at_once_max, settle)).flat();
 }
 
-/** The same for this host, with a warning about what stays blocked. That also reaches a user who has come by SSH. */
+/**
+ * Like `offerProxyPorts` for this host, with a warning about the ports that stay blocked. The warning also reaches a
+ * user who runs the command through SSH.
+ */
 export async function offerOwnProxyPorts(app: App, yes: boolean): Promise<void> {
   const { io } = app;
   const run: Reached['shell']['run'] = async (script) => {
@@ -56,7 +61,10 @@ export async function offerOwnProxyPorts(app: App, yes: boolean): Promise<void> 
   }
 }
 
-/** Leaves out ports that somebody has closed on purpose, and those of another program, which would become public. */
+/**
+ * Omits ports that are explicitly denied, and ports on which another program listens, since opening them would make
+ * that program public.
+ */
 async function findBlocks(host: Reached): Promise<HostBlock[]> {
   const { code, stdout } = await runScript(host, SURVEY);
   if (code !== 0) return [];

@@ -1,4 +1,4 @@
-/** Carries out the steps of a plan on a host. Each can be repeated. */
+/** Runs the steps of a preparation plan on a host. Each step is idempotent. */
 import { sleep, type Clock, type Millis } from '../../../lib/clock.js';
 import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import { formatSpan } from '../../../lib/format.js';
@@ -11,9 +11,9 @@ import { OLDEST_ENGINE, tooOld, type Step } from './plan.js';
 export interface Site {
   host: Reached;
   clock: Clock;
-  /** Replaces the host's line of progress. */
+  /** Replaces the host's progress line. */
   say(text: string): void;
-  /** Tells of a part of the plan that is left out. */
+  /** Reports a part of the plan that is skipped. */
   warn(text: string): void;
 }
 
@@ -23,17 +23,17 @@ interface Outcome {
 }
 
 const PAUSE_MS: Millis = 2_000;
-/** A package manager that has not given up by then has begun its work. */
+/** A package manager that has not failed after this time has got its lock and begun its work. */
 const BEGUN_MS: Millis = 5_000;
-/** Programs end with their errors. */
+/** Only the last lines of a program's output are shown, since errors come last. */
 const LINES_SHOWN = 12;
 
-/** The output is held back, so that no program dies of a closed pipe if the connection breaks. `$1`: the script. */
+/** Buffers a script's output, so that no program dies of a closed pipe if the connection breaks. `$1` is the script. */
 const TO_ITS_END = `script=$1; shift
 output=$(LC_ALL=C sh -c "$script" sh "$@" </dev/null 2>&1); code=$?
 echo "$output"; [ $code = 0 ]`;
 
-/** systemctl says only that the start has failed. */
+/** Adds the end of the journal, since systemctl says only that the start has failed. */
 const START = `systemctl reset-failed docker.service docker.socket 2>/dev/null
 ${START_ENGINE} || { journalctl --quiet --unit docker --lines 8 --output cat; false; }`;
 
@@ -52,18 +52,18 @@ export async function carryOut(site: Site, step: Step): Promise<void> {
       return check(site, `${firewall.name} has not opened the ports`, await run(site, firewall.add, words));
     }
     case 'runtime':
-      return; // it is installed with swarm-ts
+      return; // Node.js is installed together with swarm-ts
   }
 }
 
 async function install(site: Site, { manager, engine, tools, modules }: Step & { kind: 'install' }): Promise<void> {
-  // One broken source fails the refresh, while the others may have all that we need.
+  // A failed refresh is not fatal: one broken repository fails it, while the others may have all that we need.
   const refreshed = await whenFree(site, manager, 'fetching the lists of packages', manager.refresh);
   const optional = ENCRYPTION_TOOLS.map((tool) => manager.tools[tool]).filter((name) => tools.includes(name));
   const asked = [...(engine ? [engine.main, ...engine.extras] : []), ...optional, ...modules];
   const offered = versionsIn(asked.length > 0 ? (await run(site, manager.offered, asked)).output : '');
   const packages = tools.filter((name) => offered.has(name) || !optional.includes(name));
-  // Repositories drop old kernels, and one unknown package would fail all.
+  // Repositories drop old kernels, and one unknown package would fail the whole installation.
   if (manager.modules && modules.length > 0) {
     if (offered.has(manager.modules)) packages.push(...modules);
     else
@@ -79,7 +79,7 @@ async function install(site: Site, { manager, engine, tools, modules }: Step & {
   }
   if (packages.length === 0) return;
   const { ok, output } = await whenFree(site, manager, `installing ${packages.join(', ')}`, manager.install, packages);
-  // Lists that could not be fetched are the usual reason for an unknown package.
+  // The refresh's output is included, since a failed refresh is the usual reason for an unknown package.
   const both = [refreshed.output, output].map(endOf).filter(Boolean).join('\n');
   if (!ok) throw failure(site, `${manager.name} has not installed ${packages.join(', ')}:\n${both}`);
 }
@@ -88,7 +88,10 @@ async function install(site: Site, { manager, engine, tools, modules }: Step & {
 const versionsIn = (output: string): Map<string, string> =>
   new Map([...output.matchAll(/^(\S+) (?:\d+:)?(\d\S*)$/gm)].map(([, name = '', version = '']) => [name, version]));
 
-/** A new host often runs its package manager by itself, for updates. */
+/**
+ * Retries while the package manager is locked. A new host often runs its package manager by itself, for automatic
+ * updates.
+ */
 async function whenFree(
   site: Site,
   { name, busy }: PackageManager,

@@ -1,4 +1,4 @@
-/** Looks at hosts, and makes their plans. Changes nothing. */
+/** Collects facts from hosts, and computes their preparation plans. Changes nothing. */
 import { messageOf, SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
@@ -35,7 +35,7 @@ async function planOf(host: Host, facts: Facts, hasOwnEngine: boolean, peers: Pe
   return { host, distribution: facts.distribution, ...planFor(facts, { hasOwnEngine, runtime, peers }) };
 }
 
-/** The plan for a host that has no other node to let in. Throws the errors of `Host`. */
+/** Returns the plan for a host whose firewall has no other node to allow. Throws the errors of `Host`. */
 export async function planAlone(host: Host, hasOwnEngine: boolean): Promise<HostPlan<Host>> {
   return planOf(host, await survey(host), hasOwnEngine, { addresses: [], ports: [] });
 }
@@ -43,14 +43,17 @@ export async function planAlone(host: Host, hasOwnEngine: boolean): Promise<Host
 export interface Growth {
   nodes: readonly Node[];
   newcomers: readonly Host[];
-  /** The IP address at which they join. */
+  /** The IP address of the manager that the hosts join. */
   manager: string;
   ports: readonly Ports[];
   choice: AddressChoice;
   hasOwnEngine: boolean;
 }
 
-/** The plans for hosts that are to join, and for the nodes that must let them in. Throws the errors of `Host`. */
+/**
+ * Returns the plans for the joining hosts, and for the existing nodes whose firewalls must allow them. Throws the
+ * errors of `Host`.
+ */
 export async function planGrowth(
   app: App,
   hosts: Hosts,
@@ -61,7 +64,8 @@ export async function planGrowth(
     return { host, facts, addresses: addressesOfNewcomer(facts, manager, choice) };
   });
   const behindNat = fresh.filter(({ addresses }) => needsNat(addresses, manager));
-  // An older or idle node does not list its addresses, so a second interface would look like NAT.
+  // Only nodes with active encryption are considered. An older or idle node does not list its addresses, so a second
+  // interface would look like NAT.
   const hasNodeBehindNat = nodes.some((node) => node.description?.encryption?.state === 'ready' && isBehindNat(node));
   const ofNewcomers = await mapConcurrently(fresh, limits.hosts_at_once_max, ({ host, facts }) => {
     const others = fresh.filter((other) => other.host !== host).flatMap(({ addresses }) => addresses);
@@ -91,7 +95,10 @@ export async function planGrowth(
   return { ofNewcomers, ofNodes: ofNodes.filter(({ steps }) => steps.length > 0) };
 }
 
-/** Returns the facts of a node, or its name with the reason why there are none. A join needs no login to the nodes. */
+/**
+ * Returns a node's facts, or else its name with the reason why they are unavailable. That is not an error, since a join
+ * needs no login to existing nodes.
+ */
 async function visit(app: App, hosts: Hosts, node: Node): Promise<{ host: Reached; facts: Facts } | string> {
   const address = node.spec.labels[SSH_LABEL];
   const isAtHand = node.id === hosts.entry && app.endpoint.machineInUse !== undefined;
@@ -106,7 +113,7 @@ async function visit(app: App, hosts: Hosts, node: Node): Promise<{ host: Reache
   }
 }
 
-/** Logs in for each script, and asks for no password: a swarm may have thousands of nodes. */
+/** Opens a new connection for each script, and never prompts for a password: a swarm may have thousands of nodes. */
 function briefly({ env }: Io, name: string): Reached {
   const address = parseSshAddress(name);
   const run: Reached['shell']['run'] = (...call) => {

@@ -1,4 +1,7 @@
-/** Reboots hosts, one after the other. The managers prepare each reboot, and end it (manager/services/reboots). */
+/**
+ * Reboots hosts one at a time. The managers prepare each reboot, and complete it when the node is back (see
+ * manager/services/reboots).
+ */
 import { must } from '../../../lib/assert.js';
 import type { Millis } from '../../../lib/clock.js';
 import { hasCode, swarmError, type SwarmError } from '../../../lib/errors.js';
@@ -14,21 +17,24 @@ import type { SwarmView } from '../view.js';
 import { untilHealthy } from '../wait.js';
 import { problemAfterRestart } from '../node-health.js';
 
-/** The managers give up this much later than the command, so that it cannot take their end for a success. */
+/**
+ * The managers' timeout is this much longer than the command's, so that the command cannot mistake their giving up for
+ * a completed reboot.
+ */
 export const MARGIN_MS: Millis = 60_000;
 
 export interface Rebootable extends Pick<Installer, 'status' | 'unlock'> {
-  /** Resolves when the host has the order. */
+  /** Resolves when the host has accepted the reboot command. */
   reboot(): Promise<void>;
 }
 
 export interface Reboots extends RollingContext {
-  /** By node id. */
+  /** Keyed by node id. */
   hosts: ReadonlyMap<string, Rebootable>;
-  /** Sets `Node.reboot` for a time, or gives it that time again. */
+  /** Sets `Node.reboot` with a timeout, or renews that timeout. */
   begin: (nodeId: string, time: Millis) => Promise<unknown>;
   cancel: (nodeId: string) => Promise<unknown>;
-  /** The user has interrupted the command. */
+  /** Aborted when the user interrupts the command. */
   signal: AbortSignal;
 }
 
@@ -41,7 +47,7 @@ class NodeReboot implements Work {
   readonly #step: NodeStep;
   readonly #later: readonly NodeStep[];
   readonly #host: Rebootable;
-  /** The boot that is to end. */
+  /** The host's boot id before the reboot. */
   readonly #bootId: string | undefined;
   #said = '';
 
@@ -71,7 +77,10 @@ class NodeReboot implements Work {
     this.#say(`healthy again after ${formatSpan(clock.monotonic() - since)}`);
   }
 
-  /** An earlier run may have given the order. A host whose daemon still answers in its old boot gets it again. */
+  /**
+   * An earlier run may have sent the reboot command already. It is sent again if the host's daemon still responds with
+   * the old boot id.
+   */
   async #isYetToGo(view: SwarmView): Promise<boolean> {
     if (!this.#step.isBegun) return true;
     const node = this.#nodeIn(view);
@@ -80,7 +89,7 @@ class NodeReboot implements Work {
     return state === 'active';
   }
 
-  /** Returns why the host must not reboot. */
+  /** Waits until the managers have prepared the reboot. Returns why the host must not reboot, or undefined. */
   async #prepare(): Promise<string | undefined> {
     this.#say('preparing');
     const look = async (): Promise<string | undefined> => {
@@ -94,23 +103,26 @@ class NodeReboot implements Work {
     return (await this.#begin()) ?? (await this.#until(look, this.#reboots.timeout)) ?? this.#begin();
   }
 
-  /** The manager that the command talks to may just have returned, so this may take tries. */
+  /**
+   * Starts or renews the reboot at the managers. Retries, since the manager that the command talks to may just have
+   * restarted.
+   */
   #begin(): Promise<string | undefined> {
     const { begin, timeout } = this.#reboots;
     return this.#until(async () => void (await begin(this.#step.node.id, timeout + MARGIN_MS)), PATIENCE_MS);
   }
 
-  /** Returns why the host does not reboot. */
+  /** Returns why the reboot command failed, or undefined. */
   #order(): Promise<string | undefined> {
     this.#say('rebooting');
-    // The host may close the connection before it answers. Whether it has rebooted shows afterwards.
+    // The host may close the connection before it responds. Whether it has rebooted is checked later.
     return this.#host.reboot().then(
       () => undefined,
       (error: unknown) => (hasCode(error, 'SSH_BROKEN') ? undefined : expected(error)),
     );
   }
 
-  /** Returns what to tell the user. */
+  /** Cancels the reboot at the managers, and returns the message for the user. */
   #callOff(): Promise<string> {
     const { cancel, timeout } = this.#reboots;
     const rest = formatSpan(timeout + MARGIN_MS);
@@ -120,7 +132,7 @@ class NodeReboot implements Work {
     );
   }
 
-  /** Returns why the node is not healthy. */
+  /** Returns why the node is not healthy after the timeout, or undefined. */
   #awaitReturn(): Promise<string | undefined> {
     const { view, unlockKey, timeout } = this.#reboots;
     const look = async (): Promise<string | undefined> => {
@@ -147,7 +159,9 @@ class NodeReboot implements Work {
     return `It is not drained, and works again as soon as it is back${lock}. The swarm awaits it for ${wait}. After that, alerts are sent, and x-on-loss applies.`;
   }
 
-  /** Returns the trouble that is left when the time is over, or when the user interrupts. */
+  /**
+   * Polls until `check` finds no problem. Returns the problem that remains at the timeout, or when the user interrupts.
+   */
   async #until(look: () => Promise<string | undefined>, timeout: Millis): Promise<string | undefined> {
     const { clock, signal } = this.#reboots;
     const trouble = await untilHealthy(clock, async () => (signal.aborted ? undefined : look()), { timeout });
@@ -164,13 +178,13 @@ class NodeReboot implements Work {
     return nodes.find(({ id }) => id === this.#step.node.id);
   }
 
-  /** Tells the user what is waited for, and returns it. */
+  /** Prints what the command is waiting for, and returns that reason. */
   #awaited(reason: string | undefined): string | undefined {
     if (reason !== undefined) this.#say(`waiting: ${reason}`);
     return reason;
   }
 
-  /** A line is not repeated, also if only its figures have changed, as in a countdown. */
+  /** Skips a line that repeats the previous one, even if its numbers differ, as in a countdown. */
   #say(text: string): void {
     const gist = text.replace(/\d+/g, '');
     if (gist !== this.#said) this.#reboots.say(`${nodeName(this.#step.node)}: ${text}`);

@@ -1,4 +1,4 @@
-/** What a reboot runs on a host. */
+/** The shell commands that `swarm node reboot` runs on a host. */
 import { swarmError } from '../../../lib/errors.js';
 import type { Host } from '../host.js';
 import type { Rebootable } from './carry-out.js';
@@ -17,7 +17,7 @@ export const rebootable = ({ name, shell, status, unlock }: Host): Rebootable =>
   unlock,
   reboot: async () => {
     const { code, stderr } = await shell.run(REBOOT);
-    // Above 128, the shutdown has ended the script.
+    // An exit code above 128 means that the shutdown has killed the script with a signal.
     if (code === 0 || code > 128) return;
     throw swarmError('INSTALLER_FAILED', { host: name, why: stderr.trim() || `reboot ends with exit code ${code}` });
   },

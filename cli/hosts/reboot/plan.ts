@@ -1,4 +1,4 @@
-/** The plan of a round of reboots, as data. Pure. */
+/** Plans a rolling reboot: which nodes reboot, in which order, and what prevents that. No I/O. */
 import { REBOOT_LEVEL } from '../../../model/features/table.js';
 import { nodeName } from '../../../model/node/name.js';
 import { rebootText } from '../../../model/node/reboot.js';
@@ -22,13 +22,13 @@ export interface Survey {
 }
 
 export interface Plan extends RollingPlan<NodeStep> {
-  /** What the user should know first. */
+  /** What the user should know before confirming. */
   warnings: string[];
 }
 
 export interface Findings {
   view: SwarmView;
-  /** By node id. Nodes without one are left as they are. */
+  /** What was found on each host, keyed by node id. Nodes without an entry are not rebooted. */
   visits: ReadonlyMap<string, Visit<Survey>>;
   /** The id of the node on whose host the command runs. */
   own: string | undefined;
@@ -58,7 +58,7 @@ function stepOf(node: Node, { view, visits, own }: Findings): NodeStep | string 
   if (!visit) return undefined;
   const isBegun = node.reboot !== null;
   const step = { node, isBegun, endsCommand: node.id === own && node.reboot?.state !== 'booted' };
-  if (isBegun && 'failure' in visit && node.reboot?.state === 'prepared') return step; // it is on its way
+  if (isBegun && 'failure' in visit && node.reboot?.state === 'prepared') return step; // the host is rebooting
   const found = foundOn(node, visit);
   if (typeof found === 'string') return found;
   if (isBegun) return step;
@@ -80,7 +80,9 @@ function warningsOf({ node, endsCommand }: NodeStep, { visits, hasAutolock }: Fi
   return warnings;
 }
 
-/** `addressOf`: where the host of a node is reached. `interruptions`: what the managers say about services. */
+/**
+ * `getAddress` returns the address of a node's host. `interruptions` are the managers' forecasts of service downtime.
+ */
 export function renderPlan(plan: Plan, addressOf: (id: string) => string, interruptions: readonly string[]): string {
   const rows = plan.steps.map((step) => [
     nodeName(step.node) + (step.isBegun ? ' (begun)' : ''),

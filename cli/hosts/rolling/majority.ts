@@ -1,11 +1,11 @@
-/** Whether the swarm can spare a manager for a restart. Pure. */
+/** Checks whether the managers keep their quorum if one of them restarts. No I/O. */
 import { nodeName } from '../../../model/node/name.js';
 import type { Node } from '../../../proto/types.js';
 import { managersOf, type SwarmView } from '../view.js';
 
 /**
- * Returns why a node must not restart now, or undefined. One or two managers always pause changes with a restart, so
- * only missing ones count. `expected`: ids of managers that count as present.
+ * Returns why a node must not restart now, or undefined. With one or two managers, a restart always pauses changes, so
+ * a restart is refused only if other managers are unreachable. The managers in `assumedHealthy` count as reachable.
  */
 export function majorityObstacle(view: SwarmView, node: Node, expected: readonly string[] = []): string | undefined {
   const managers = managersOf(view);

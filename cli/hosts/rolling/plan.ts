@@ -1,4 +1,7 @@
-/** What the plans of all rounds have in common. Pure. */
+/**
+ * The planning that rolling upgrades and rolling reboots share. Both take nodes through a restart one at a time. No
+ * I/O.
+ */
 import { naturalOrder } from '../../../lib/human.js';
 import { nodeName } from '../../../model/node/name.js';
 import type { LocalStatus } from '../../../proto/gen/swarm/v1/LocalStatus.js';
@@ -7,26 +10,26 @@ import { SSH_LABEL } from '../address.js';
 import { managersOf, type SwarmView } from '../view.js';
 import { majorityObstacle } from './majority.js';
 
-/** What was found on the host of a node. `status` is undefined if its daemon does not answer. */
+/** What was found on a node's host. `status` is undefined if the host's daemon does not respond. */
 export type Visit<Survey> = { failure: string } | { survey: Survey; status: LocalStatus | undefined };
 
 export interface NodeStep {
-  /** As it was when the plan was made. */
+  /** The node as it was when the plan was made. */
   node: Node;
-  /** An earlier run has begun this step. */
+  /** Whether an earlier, interrupted run has begun this step. */
   isBegun: boolean;
-  /** The command runs on that host, and does not survive the step. */
+  /** Whether the command itself runs on the node's host, and does not survive the step. */
   endsCommand?: boolean;
 }
 
 export interface RollingPlan<T> {
-  /** In their order, unless another manager takes the lead meanwhile. */
+  /** In order of execution, unless the leader changes in the meantime. */
   steps: T[];
-  /** Why the round cannot begin. */
+  /** Reasons why the plan cannot be run. */
   obstacles: string[];
 }
 
-/** `stepOf` returns a node's step, an obstacle, or undefined if there is nothing to do. */
+/** `planNode` returns a node's step, an obstacle as text, or undefined if there is nothing to do. */
 export function planSteps<T extends NodeStep>(
   view: SwarmView,
   stepOf: (node: Node) => T | string | undefined,
@@ -39,14 +42,15 @@ export function planSteps<T extends NodeStep>(
     else if (outcome) steps.push(outcome);
   }
   if (obstacles.length > 0) obstacles.push('To leave a node as it is, add --skip NODE.');
-  // A manager whose step has begun is well again before the next one restarts.
+  // A manager whose step has begun counts as reachable, since it will be healthy again before the next manager
+  // restarts.
   const begun = steps.filter(({ isBegun }) => isBegun).map(({ node }) => node.id);
   const [majority] = steps.flatMap(({ node, isBegun }) => (isBegun ? [] : (majorityObstacle(view, node, begun) ?? [])));
   if (majority !== undefined) obstacles.push(majority);
   return { steps: inOrder(steps, view), obstacles };
 }
 
-/** Returns what the visit has found, or why it was not one of this node's host. */
+/** Returns a successful inspection, or else an obstacle: the host was unreachable, or is not this node's host. */
 export function foundOn<Survey>(
   node: Node,
   visit: Visit<Survey>,
@@ -64,7 +68,7 @@ export function foundOn<Survey>(
   return isOther ? `the host at its address is not this node. Run: ${relabel}` : visit;
 }
 
-/** Sorts steps: those that have begun, followers, the leader, workers. One that ends the command is the last. */
+/** Sorts steps: begun steps, followers, the leader, workers. A step that ends the command comes last. */
 export function inOrder<T extends NodeStep>(steps: readonly T[], { nodes }: SwarmView): T[] {
   const leader = nodes.find(({ manager_status }) => manager_status?.leader)?.id;
   const rank = ({ node, isBegun, endsCommand }: NodeStep): number => {
@@ -76,7 +80,7 @@ export function inOrder<T extends NodeStep>(steps: readonly T[], { nodes }: Swar
   return steps.toSorted((a, b) => rank(a) - rank(b) || naturalOrder(nodeName(a.node), nodeName(b.node)));
 }
 
-/** Returns a warning if the round takes away a manager that the swarm cannot spare. */
+/** Returns a warning if a manager restarts in a swarm that has too few managers to keep its quorum. */
 export function pauseWarning(steps: readonly NodeStep[], view: SwarmView): string[] {
   const { length } = managersOf(view);
   if (length > 2 || !steps.some(({ node }) => node.spec.role === 'manager')) return [];

@@ -1,4 +1,4 @@
-/** The loop that takes nodes through something that restarts them, one after the other. */
+/** The loop of rolling upgrades and rolling reboots, which restarts nodes one at a time. */
 import type { Clock, Millis } from '../../../lib/clock.js';
 import { messageOf, SwarmError } from '../../../lib/errors.js';
 import type { SwarmView } from '../view.js';
@@ -6,31 +6,31 @@ import { untilHealthy } from '../wait.js';
 import { majorityObstacle } from './majority.js';
 import { inOrder, type NodeStep } from './plan.js';
 
-/** A daemon that ends soon after its start must not count as healthy. */
+/** How long a node must stay healthy: a daemon that exits soon after its start must not count as healthy. */
 export const STEADY_MS: Millis = 3_000;
-/** Longer than an election. */
+/** Longer than a leader election takes. */
 export const PATIENCE_MS: Millis = 60_000;
 
 export interface RollingContext {
-  /** Asks any manager that answers. */
+  /** Fetches the swarm's state from any manager that responds. */
   view: () => Promise<SwarmView>;
   /** "" without autolock. */
   unlockKey: string;
-  /** How long a node may take to be healthy. */
+  /** How long a node may take to become healthy. */
   timeout: Millis;
   clock: Clock;
-  /** Receives a line of progress. */
+  /** Prints a line of progress. */
   say: (line: string) => void;
 }
 
 export interface Work {
-  /** Resolves when the node is healthy again. `view`: the swarm as it is before. */
+  /** Resolves when the node is healthy again. `view` is the swarm's state before the step. */
   run(view: SwarmView): Promise<void>;
   /** Returns the error for a step that cannot begin. */
   refused(why: string): SwarmError;
 }
 
-/** Ends with the first error. No step begins that would cost the managers their majority. */
+/** Stops at the first error. Never begins a step that would cost the managers their quorum. */
 export async function oneByOne<T extends NodeStep>(
   round: RollingContext,
   steps: readonly T[],
@@ -49,14 +49,14 @@ export async function oneByOne<T extends NodeStep>(
   }
 }
 
-/** Waits for an election. Returns undefined if no manager answers. */
+/** Retries for long enough to outlast a leader election. Returns undefined if no manager responds. */
 export async function patientView({ clock, view }: RollingContext): Promise<SwarmView | undefined> {
   let seen: SwarmView | undefined;
   await untilHealthy(clock, async () => void (seen = await view()), { timeout: PATIENCE_MS });
   return seen;
 }
 
-/** Returns the message of an expected error, and throws any other. */
+/** Returns the message of a SwarmError, and rethrows any other error. */
 export function expected(error: unknown): string {
   if (error instanceof SwarmError) return messageOf(error);
   throw error;

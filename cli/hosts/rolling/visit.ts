@@ -1,4 +1,4 @@
-/** What a command finds out before a round. */
+/** Inspects the swarm and its hosts before a rolling upgrade or reboot. */
 import { must } from '../../../lib/assert.js';
 import type { Millis } from '../../../lib/clock.js';
 import type { Node } from '../../../proto/types.js';
@@ -13,10 +13,10 @@ import { untilHealthy } from '../wait.js';
 import type { Visit } from './plan.js';
 import { expected } from './round.js';
 
-/** An interrupted run may just have restarted a manager. */
+/** How long to wait for a leader, since an interrupted run may just have restarted a manager. */
 const ELECTION_MS: Millis = 15_000;
 
-/** Asks for the unlock key only if the manager cannot tell it. */
+/** Fetches the swarm's state. Prompts for the unlock key only if the connected manager is locked. */
 export async function firstView(app: App, { dryRun }: { dryRun?: boolean }): Promise<SwarmView> {
   const { state, manager } = await unary(app.local, 'GetStatus', {});
   const unlocks = state === 'locked' && !dryRun;
@@ -31,14 +31,14 @@ export const idsOf = (app: App, refs: readonly string[] = []): Promise<string[]>
   Promise.all(refs.map(async (ref) => (await findNode(app, ref)).id));
 
 export interface Visited<Survey> {
-  /** Both by node id. */
+  /** Both maps are keyed by node id. */
   hosts: Map<string, Host>;
   visits: Map<string, Visit<Survey>>;
-  /** Asks the command's own manager, or else one of the others on its host. */
+  /** Queries the connected manager, and falls back to the other managers through their hosts. */
   view: () => Promise<SwarmView>;
 }
 
-/** Visits one host after the other, because ssh may ask the user. */
+/** Inspects one host at a time, because ssh may prompt the user. */
 export async function visitNodes<Survey>(
   app: App,
   pool: Hosts,
@@ -61,7 +61,7 @@ export async function visitNodes<Survey>(
   return { hosts, visits, view };
 }
 
-/** Returns a function that asks the sources in turn, and begins with the one that has answered last. */
+/** Returns a function that tries the sources in turn, beginning with the source that succeeded last. */
 function firstOf<T>(sources: readonly (() => Promise<T>)[]): () => Promise<T> {
   let at = 0;
   const ask = async (left: number): Promise<T> => {

@@ -15,17 +15,17 @@ export const PLATFORMS = ['linux-x64', 'linux-arm64', 'darwin-x64', 'darwin-arm6
 export type Platform = (typeof PLATFORMS)[number];
 
 export interface NodeArchive {
-  /** The name of its file, such as "node-v24.1.0-linux-x64.tar.gz". */
+  /** The archive's file name, such as "node-v24.1.0-linux-x64.tar.gz". */
   name: string;
   version: string;
   platform: Platform;
   /** The file or URL, for messages. */
   from: string;
-  /** Returns its file on this machine, after it has checked it. Throws NODEJS_UNUSABLE. */
+  /** Returns the path of the archive on this machine, after verifying its checksum. Throws NODEJS_UNUSABLE. */
   file(): Promise<string>;
 }
 
-/** Checksums in hex, by the names of files. */
+/** Checksums in hex, keyed by file name. */
 export type Checksums = Readonly<Record<string, string>>;
 
 export const sha256 = (data: Uint8Array): string => createHash('sha256').update(data).digest('hex');
@@ -52,7 +52,10 @@ export function newestFor(platform: Platform, archives: readonly NodeArchive[]):
   throw unusable(newest.from, `it is too old, and ${SUPPORTED_NODES} is needed`);
 }
 
-/** Returns the archive at a path, or those in a folder. One that is `pinned` must match. Throws FILE_UNREADABLE, NODEJS_UNUSABLE. */
+/**
+ * Returns the archive at a path, or all archives in a folder. An archive that is listed in `pinned` must match its
+ * checksum. Throws FILE_UNREADABLE, NODEJS_UNUSABLE.
+ */
 export function archivesAt(path: string, pinned: Checksums): NodeArchive[] {
   const archives = filesAt(path).flatMap((from): NodeArchive[] => {
     const named = parseName(basename(from));
@@ -82,7 +85,10 @@ export function check(from: string, data: Uint8Array, expected: string): void {
   if (found !== expected) throw unusable(from, `its SHA-256 is ${found}, but must be ${expected}`);
 }
 
-/** Returns a file below the archive's top folder. The system's tar also reads xz. Throws NODEJS_UNUSABLE. */
+/**
+ * Returns the content of a file below the archive's top folder. Uses the system's tar, which also reads xz. Throws
+ * NODEJS_UNUSABLE.
+ */
 export async function readFrom(archive: NodeArchive, path: 'bin/node' | 'LICENSE'): Promise<Buffer> {
   const args = ['-xOf', await archive.file(), `node-v${archive.version}-${archive.platform}/${path}`];
   try {

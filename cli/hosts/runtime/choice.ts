@@ -1,10 +1,10 @@
-/** Which Node.js a host has, and which one a new version of swarm-ts gets there. Pure. */
+/** Decides which Node.js a new version of swarm-ts uses on a host, from the installations that the host has. No I/O. */
 import { isSupportedNodejs, OLDEST_NODE } from '../../../host/nodejs-version.js';
 import { isOlder } from '../release.js';
 import type { Platform } from './archives.js';
 import { FIND_RUNTIME } from './layout.js';
 
-/** `$1`: where commands put the Node.js that they send. Prints one fact on each line, and needs only sh. */
+/** Prints one fact on each line, and needs only sh. `$1` is the path to which commands upload a Node.js. */
 export const FACTS_SCRIPT = `echo "machine=$(uname -sm)"
 echo "libc=$(getconf GNU_LIBC_VERSION 2>/dev/null || ldd --version 2>&1 | head -n 1)"
 tell() { version=$("$2" --version 2>/dev/null </dev/null) && printf '%s=%s %s\\n' "$1" "$version" "$2"; }
@@ -22,13 +22,13 @@ export interface Found {
 export interface Facts {
   /** Such as "Linux aarch64". */
   machine: string;
-  /** Undefined with another C library. */
+  /** The version of glibc. Undefined with another C library. */
   glibc: string | undefined;
-  /** The host's own, if it is new enough. */
+  /** The host's own Node.js, if it is new enough. */
   own: Found | undefined;
-  /** That of the installed version. */
+  /** The Node.js that is bundled with the installed version of swarm-ts. */
   ours: Found | undefined;
-  /** The one that a command has sent last. */
+  /** The Node.js that a command has uploaded last. */
   sent: Found | undefined;
 }
 
@@ -58,5 +58,8 @@ export function platformOf({ machine, glibc }: Facts): Platform | { why: string 
   return { why: `swarm-ts has none for ${platform === undefined ? machine : library}. ${install}` };
 }
 
-/** A host that has ours keeps to it, so that swarmd never depends on a Node.js that somebody installs for other work. */
+/**
+ * A host that has a bundled Node.js keeps using it, so that swarmd never comes to depend on a Node.js that somebody
+ * installs for other work.
+ */
 export const usesOwn = ({ own, ours }: Facts): boolean => own !== undefined && ours === undefined;

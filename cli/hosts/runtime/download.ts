@@ -1,4 +1,4 @@
-/** GET with redirects and proxies. The `fetch` of Node.js 20 cannot use a proxy. */
+/** An HTTP GET that follows redirects and uses proxies. The `fetch` of Node.js 20 cannot use a proxy. */
 import { once } from 'node:events';
 import { request as httpRequest, type ClientRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest, type RequestOptions } from 'node:https';
@@ -12,7 +12,7 @@ import { hostOf, portOf, proxyFor, type HttpProxy } from './proxy.js';
 const REDIRECTS = [301, 302, 303, 307, 308];
 const REDIRECTS_MAX = 10;
 
-/** Returns the body while it arrives. `signal` closes all connections. */
+/** Returns the body as a stream. `signal` closes all connections. */
 export async function download(from: string, env: Io['env'], signal: AbortSignal): Promise<AsyncIterable<Buffer>> {
   let url = new URL(from);
   for (let count = 0; count <= REDIRECTS_MAX; count++) {
@@ -23,7 +23,7 @@ export async function download(from: string, env: Io['env'], signal: AbortSignal
     if (!REDIRECTS.includes(statusCode) || !headers.location)
       throw new Error(`the server answers with status ${statusCode}`);
     const next = new URL(headers.location, url);
-    // Only TLS protects the list of checksums.
+    // Redirects must not downgrade from HTTPS, since only TLS protects the list of checksums.
     if (next.protocol !== 'https:' && next.protocol !== url.protocol)
       throw new Error(`the server redirects to ${next.origin}, which is not HTTPS`);
     url = next;
@@ -54,7 +54,8 @@ async function sendThrough(proxy: HttpProxy, url: URL, signal: AbortSignal): Pro
     socket.destroy();
     throw new Error(`the proxy answers with status ${statusCode}`);
   }
-  // Node.js 24 refuses a socket with unread bytes, and a near server may already have answered the handshake.
+  // The socket is wrapped, since Node.js 24 rejects a socket with unread bytes, and a nearby server may already have
+  // answered the handshake.
   const stream = Duplex.from({ readable: socket, writable: socket });
   return send(url, {
     signal,
@@ -63,17 +64,17 @@ async function sendThrough(proxy: HttpProxy, url: URL, signal: AbortSignal): Pro
   });
 }
 
-/** Whose certificate TLS expects. SNI takes no IP address. */
+/** The host whose certificate TLS expects. SNI cannot carry an IP address. */
 const peerOf = (url: URL) => ({ host: hostOf(url), servername: isIP(hostOf(url)) ? '' : url.hostname });
 
 function send(url: URL, options: RequestOptions): ClientRequest {
   const request = (url.protocol === 'https:' ? httpsRequest : httpRequest)(url, options);
-  // After the headers, the body reports the errors.
+  // Late errors are ignored here: after the headers, the response body reports them.
   return request.on('error', () => undefined).end();
 }
 
 function reasonOf(error: unknown): string {
-  // For a host with several addresses, only the attempts have messages.
+  // For a host with several addresses, only the errors of the single attempts have messages.
   if (error instanceof AggregateError) return reasonOf(error.errors[0]);
   const { code = '' } = error as NodeJS.ErrnoException;
   const isUnknownCa = /SELF_SIGNED|UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)/.test(code);

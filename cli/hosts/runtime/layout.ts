@@ -1,8 +1,9 @@
 /**
- * A version with its own Node.js, on a host or in the archive of a release. Beside the files of the package, it has:
+ * The layout of a version of swarm-ts that bundles its own Node.js, on a host or in a release archive. In addition to
+ * the package's files, it has:
  *
  *     runtime/bin/node
- *     bin/swarm, bin/swarmd      scripts that start the programs with it
+ *     bin/swarm, bin/swarmd      scripts that start the programs with that Node.js
  */
 import { DAEMON_FLAGS } from '../../../host/daemon-flags.js';
 import { RUNTIME_FILE } from '../../../host/runtime-file.js';
@@ -19,6 +20,9 @@ export const LAUNCHERS: Readonly<Record<string, string>> = {
   'bin/swarmd': launcher(PROGRAMS.swarmd, DAEMON_FLAGS),
 };
 
-/** For sh: sets `$ours` to the Node.js of the installed `swarm`. There is no such file if it uses the host's. */
+/**
+ * A shell snippet that sets `$ours` to the path of the Node.js bundled with the installed `swarm`. That file does not
+ * exist if `swarm` uses the host's Node.js.
+ */
 export const FIND_RUNTIME = `ours=$(readlink -f "$(command -v swarm || echo /usr/local/bin/swarm)" 2>/dev/null)
 ours=\${ours%/bin/swarm}/${RUNTIME_FILE}`;

@@ -1,4 +1,4 @@
-/** Downloads from nodejs.org, or from a mirror with the same folders. */
+/** Downloads Node.js from nodejs.org, or from a mirror with the same layout. */
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import type { Millis } from '../../../lib/clock.js';
@@ -10,14 +10,17 @@ import { check, parseName, sha256, unusable, type Checksums, type NodeArchive } 
 import { download } from './download.js';
 import { isOff } from './origin.js';
 
-/** The list of the newest release of the line that we ship. From 25 on, Node.js needs libatomic, which minimal hosts lack. */
+/**
+ * The checksums of the newest release in the major version that we ship. From 25 on, Node.js needs libatomic, which
+ * minimal hosts lack.
+ */
 export const NEWEST_LIST = 'latest-v24.x/SHASUMS256.txt';
-/** A slow download continues, as long as something arrives. */
+/** There is no total timeout: a slow download continues as long as data arrives. */
 const SILENCE_MS: Millis = 60_000;
 
 export type MirrorIo = Pick<Io, 'clock' | 'env' | 'err'>;
 
-/** Returns the checksums of the archives in a SHASUMS256.txt. Only those of gzip, which every tar reads. */
+/** Returns the checksums in a SHASUMS256.txt. Only gzip archives are included, since every tar reads those. */
 export function parseChecksums(text: string): Checksums {
   const lines = [...text.matchAll(/^([\da-f]{64}) [ *](\S+\.tar\.gz)\r?$/gim)];
   return Object.fromEntries(
@@ -33,14 +36,14 @@ export class Mirror {
   constructor(url: string, io: MirrorIo) {
     if (isOff(url)) throw unusable('a mirror', '$SWARM_NODEJS_MIRROR is "off"');
     if (!/^https?:\/\//i.test(url)) throw unusable('the mirror', 'its URL must begin with https:// or http://');
-    // Plans and errors show the URL.
+    // A URL with a login is rejected, since plans and errors show the URL.
     if (/^\w+:\/\/[^/]*@/.test(url))
       throw unusable('the mirror', 'its URL has a login: download the archive, and name that file');
     this.#url = url.replace(/\/+$/, '');
     this.#io = io;
   }
 
-  /** Returns the archives of a list. Each is downloaded when it is needed, and kept in the user's cache. */
+  /** Returns the archives in a list of checksums. Each is downloaded on first use, and kept in the user's cache. */
   archives(checksums: Checksums): NodeArchive[] {
     return Object.entries(checksums).flatMap(([name, sum]) => {
       const named = parseName(name);
@@ -86,7 +89,7 @@ export class Mirror {
     check(`${this.#url}/${path}`, data, sum);
     try {
       writeFileSync(`${file}.${process.pid}`, data);
-      renameSync(`${file}.${process.pid}`, file); // another command may be reading it
+      renameSync(`${file}.${process.pid}`, file); // atomic: another command may be reading it
     } catch (error) {
       throw fileError('FILE_UNWRITABLE', file, error);
     }

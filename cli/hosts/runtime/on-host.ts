@@ -1,14 +1,18 @@
-/** The step before the installer, in sh: finds a Node.js on a host, or sends one. */
+/**
+ * Finds a Node.js on a host, or uploads one. This uses only sh, since it must run before the installer, which needs
+ * Node.js.
+ */
 import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
 import { FACTS_SCRIPT, parseFacts, platformOf, usesOwn, type Facts, type Found } from './choice.js';
 import type { Offer, Supply } from './supply.js';
 
-/** Not in /run or /var, where hosts may forbid programs. The folders of versions get hard links to it. */
+/** Not in /run or /var, which hosts may mount with noexec. The folders of versions get hard links to this file. */
 const SENT = '/usr/local/lib/swarm-ts/.sent/bin/node';
 
 /**
- * `$1`: the place, `$2`: the checksum, `$3`: the version. A connection that breaks looks like the end of the input, so
- * the file gets its name only when it is whole and has run. No lock, which a silent connection would hold for hours.
+ * Stores a Node.js from stdin. `$1` is the path, `$2` the checksum, `$3` the version. A broken connection looks like
+ * the end of the input, so the file gets its final name only when it is complete and has run. There is no lock, since a
+ * stalled connection would hold it for hours.
  */
 const RECEIVE = `umask 022 && mkdir -p "\${1%/*}" && cd "\${1%/*}" && rm -f draft.* || exit
 fail() { rm -f draft.$$; echo "$1" >&2; exit 1; }
@@ -22,7 +26,7 @@ sync draft.$$; mv draft.$$ "$1"`;
 export type Run = (script: string, input: string | Uint8Array, args: readonly string[]) => Promise<string>;
 
 export interface NeededRuntime extends Pick<Offer, 'needsLibatomic'> {
-  /** Which Node.js, and from where. */
+  /** Says which Node.js this is, and where it comes from. */
   words: string;
 }
 
@@ -43,7 +47,7 @@ export class HostRuntime {
     this.#sent = sent;
   }
 
-  /** Returns the Node.js that the host would get, once this machine has it. Changes nothing on the host. */
+  /** Returns the Node.js that the host would get, after fetching it to this machine. Changes nothing on the host. */
   async needed(): Promise<NeededRuntime | undefined> {
     const choice = await this.#choose();
     if (choice.kind !== 'send') return undefined;
@@ -51,20 +55,26 @@ export class HostRuntime {
     return { words: `Node.js ${version} (from ${from})`, needsLibatomic };
   }
 
-  /** Returns the Node.js for the folder of a new version, as a file on the host. Undefined: it uses the host's own. */
+  /**
+   * Returns the path on the host of the Node.js to bundle with a new version. Returns undefined if the version uses the
+   * host's own Node.js.
+   */
   async forNewVersion(): Promise<string | undefined> {
     const choice = await this.#choose();
     if (choice.kind === 'own') return undefined;
     return choice.kind === 'keep' ? choice.ours.path : this.#send(choice.offer);
   }
 
-  /** Prefers one that has worked on this host, because the installer must be able to take a new one back. */
+  /**
+   * Returns the Node.js that runs the installer. Prefers one that has worked on this host before, because the installer
+   * must be able to roll back a broken new Node.js.
+   */
   async forInstaller(): Promise<string> {
     const { ours, own, sent } = await this.#look();
     return (ours ?? own ?? sent)?.path ?? (await this.forNewVersion()) ?? 'node';
   }
 
-  /** Call it when another version has been installed. */
+  /** Must be called after another version has been installed. */
   forget(): void {
     this.#facts = undefined;
   }

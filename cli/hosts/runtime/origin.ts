@@ -3,6 +3,6 @@
 export const OFF = 'off';
 export const isOff = (origin: string): boolean => origin.toLowerCase() === OFF;
 
-/** Only main files call this, so a test that builds its own `Io` cannot reach nodejs.org. */
+/** Only entry points call this, so a test that builds its own `Io` cannot reach nodejs.org. */
 export const nodejsOrigin = (env: NodeJS.ProcessEnv): string =>
   env['SWARM_NODEJS_MIRROR']?.trim() || 'https://nodejs.org/dist';

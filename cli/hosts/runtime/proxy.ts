@@ -1,21 +1,21 @@
-/** Chooses the HTTP proxy for a URL from the environment, by the conventions of curl. Pure. */
+/** Chooses the HTTP proxy for a URL from the environment, by the conventions of curl. No I/O. */
 import { BlockList, isIP } from 'node:net';
 import { unescape } from 'node:querystring';
 import type { Io } from '../../app.js';
 
 export interface HttpProxy {
-  /** Without the login, so messages may show it. */
+  /** The proxy's URL without credentials, so messages may show it. */
   url: URL;
   headers: Record<string, string>;
-  /** The variable that names it. */
+  /** The environment variable that names the proxy. */
   variable: string;
 }
 
-/** Without the brackets of IPv6. */
+/** Returns the host name, without the brackets of an IPv6 address. */
 export const hostOf = ({ hostname }: URL): string => hostname.replace(/^\[|\]$/g, '');
 export const portOf = ({ port, protocol }: URL): string => port || (protocol === 'https:' ? '443' : '80');
 
-/** Throws if the variable names no HTTP proxy. */
+/** Returns undefined if no proxy applies. Throws if the variable's value is not an HTTP proxy. */
 export function proxyFor(target: URL, env: Io['env']): HttpProxy | undefined {
   const firstSet = (...names: string[]) =>
     names

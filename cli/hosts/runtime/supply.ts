@@ -1,4 +1,6 @@
-/** The releases of Node.js that this command can give to hosts. Each is fetched and compressed once, for all hosts. */
+/**
+ * Provides the Node.js binaries that this command uploads to hosts. Each is fetched and compressed once, for all hosts.
+ */
 import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
@@ -25,12 +27,12 @@ import { PINNED } from './pinned.js';
 
 export interface Offer {
   version: string;
-  /** For messages. */
+  /** Where the binary comes from, for messages. */
   from: string;
-  /** The program `node`. */
+  /** The `node` executable, compressed. */
   gzipped: Buffer;
   sha256: string;
-  /** It links against libatomic, as the releases from 25 on do. */
+  /** Whether the binary links against libatomic, as the releases from 25 on do. */
   needsLibatomic: boolean;
 }
 
@@ -43,13 +45,13 @@ export interface Sources {
   pinned: Checksums;
   /** The URL of nodejs.org/dist or of a mirror, or "off". */
   origin: string;
-  /** The Node.js that runs this command, if it runs on other machines too. */
+  /** The Node.js that runs this command, if it is portable to other machines. */
   own: { version: string; platform: string; path: string } | undefined;
 }
 
 type SupplyIo = MirrorIo & Pick<Io, 'cwd' | 'nodejsOrigin'>;
 
-/** The usual level of 6 takes longer than its gain takes to travel. */
+/** The default level of 6 costs more time than the smaller upload saves. */
 const GZIP_LEVEL = 2;
 /** Behind a firewall that drops packets, the user waits this long for the fallback. */
 const LIST_SILENCE_MS: Millis = 20_000;
@@ -57,10 +59,10 @@ const LIST_SILENCE_MS: Millis = 20_000;
 export class Supply {
   readonly #io: SupplyIo;
   readonly #sources: Sources;
-  /** By their `from`. */
+  /** Cached by origin. */
   readonly #offers = new Map<string, Promise<Offer>>();
   readonly #warned = new Set<string>();
-  /** A command uses one mirror. */
+  /** The downloaded list of checksums. One is enough, since a command uses only one mirror. */
   #list: Promise<Buffer> | undefined;
 
   constructor(io: SupplyIo, sources: Sources = { pinned: PINNED, origin: io.nodejsOrigin ?? OFF, own: ownNode() }) {
@@ -68,7 +70,7 @@ export class Supply {
     this.#sources = sources;
   }
 
-  /** Returns the Node.js for a host that has none. Throws NODEJS_UNUSABLE, and the errors of files. */
+  /** Returns the Node.js for a host that has none. Throws NODEJS_UNUSABLE, and file errors. */
   async offerFor(platform: Platform): Promise<Offer> {
     const named = await this.#named(platform);
     if (named) return this.#load(named);
@@ -83,8 +85,8 @@ export class Supply {
   }
 
   /**
-   * Returns the Node.js that replaces the one that we have installed, if any. Only a source that the user names leads
-   * back to an older release, or fails an upgrade with the errors of `offerFor`.
+   * Returns the Node.js that replaces the bundled one on a host, or undefined if there is no update. Only a source that
+   * the user names in $SWARM_NODEJS can cause a downgrade, or fail an upgrade with the errors of `provide`.
    */
   async updateFor(platform: Platform, installed: string): Promise<Offer | undefined> {
     const named = await this.#named(platform);
@@ -95,7 +97,8 @@ export class Supply {
     } catch (error) {
       this.#goOnAfter(error, 'going on without the newest Node.js');
     }
-    // A failed download must not move hosts to another major version, from which no later download brings them back.
+    // The local fallback must have the same major version: a failed download must not move hosts to another major
+    // version, from which no later download would bring them back.
     const own = this.#own(platform);
     const isUpdate = own && majorOf(own.version) === majorOf(installed) && isOlder(installed, own.version);
     return isUpdate ? this.#load(own) : undefined;
@@ -110,7 +113,7 @@ export class Supply {
 
   async #standard(platform: Platform): Promise<Candidate> {
     const own = this.#own(platform);
-    // The command of a release needs no download for hosts of its own platform.
+    // A command that runs on its own bundled Node.js needs no download for hosts of the same platform.
     if (own && isOurRuntime(own.path)) return own;
     const published = await this.#published(this.#sources.origin, platform);
     return own?.version === published.version ? own : published;
@@ -159,7 +162,7 @@ async function offerOf(candidate: Candidate): Promise<Offer> {
   return { version, from, gzipped, sha256: sha256(program), needsLibatomic: program.includes('\0libatomic.so.1\0') };
 }
 
-/** The builds of distributions need libraries that a host lacks, and so do those for musl. */
+/** Returns undefined for the builds of distributions and for musl, since they need libraries that a host may lack. */
 function ownNode(): Sources['own'] {
   const isShared = Object.entries(process.config.variables).some(
     ([name, value]) => name.startsWith('node_shared') && String(value) === 'true',

@@ -1,4 +1,8 @@
-/** Carries out the plan of an upgrade, node by node. */
+/**
+ * Runs the plan of an upgrade node by node, and rolls back a node that is unhealthy with the new build. The swarm's
+ * feature level is the lowest level that its managers support. It never falls, so it can make the rollback of a manager
+ * impossible.
+ */
 import { must } from '../../../lib/assert.js';
 import type { Millis } from '../../../lib/clock.js';
 import { hasCode, swarmError, type SwarmError } from '../../../lib/errors.js';
@@ -23,7 +27,7 @@ export interface Upgrade extends RollingContext {
   plan: Plan;
   /** The new package, in base64. */
   archive: string;
-  /** By node id. */
+  /** Keyed by node id. */
   hosts: ReadonlyMap<string, Installer>;
 }
 
@@ -73,7 +77,7 @@ class NodeUpgrade implements Work {
     }
   }
 
-  /** Puts both versions on the host. Returns whether its daemon must restart. */
+  /** Puts the old and the new build on the host. Returns whether the host's daemon must restart. */
   async #prepare(): Promise<boolean> {
     const { node, from, oldFilesOn } = this.#step;
     const status = await this.#host.status();
@@ -87,7 +91,10 @@ class NodeUpgrade implements Work {
     return true;
   }
 
-  /** A daemon that ends before it opens its socket has hardly had time to report. `#afterReturn` checks the level. */
+  /**
+   * The installer may roll back at once: a daemon that exits before it opens its socket is unlikely to have reported
+   * its feature level. `#verifyRollback` checks that.
+   */
   async #restart(view: SwarmView): Promise<void> {
     const { from, oldFilesOn } = this.#step;
     const goesBack = oldFilesOn !== undefined && mayGoBack(this.#step, this.#target, view);
@@ -97,7 +104,7 @@ class NodeUpgrade implements Work {
     if (failure !== '') throw stopped(this.#step, failure, await (goesBack ? this.#afterReturn() : this.#stay()));
   }
 
-  /** Puts the old version back if it may. Returns what to tell the user. */
+  /** Rolls back to the old build if that is allowed. Returns the message for the user. */
   async #undo(before: SwarmView): Promise<string> {
     const now = await patientView(this.#upgrade);
     const may = now ? mayGoBack(this.#step, this.#target, now) : mayGoBackUnseen(this.#step, this.#target, before);
@@ -109,20 +116,23 @@ class NodeUpgrade implements Work {
 
   async #afterReturn(): Promise<string> {
     const { node, from } = this.#step;
-    // The new daemon may have reported in its last moment.
+    // The new daemon may have raised the feature level just before it stopped.
     const level = node.manager_status ? ((await patientView(this.#upgrade))?.level ?? 0) : 0;
     if (level > from.level) {
       const request = { from, to: this.#target.build, mayGoBack: false, unlockKey: this.#unlockKey };
       await this.#host.switchTo(request);
       return this.#stay();
     }
-    // A short timeout only distrusts the new version.
+    // A short timeout from the user is meant for the new build only, so the old build gets at least the default.
     const trouble = await this.#problemAfterRestart(from.build, Math.max(PATIENCE_MS, this.#upgrade.timeout));
     if (trouble !== undefined) return `It is back on ${from.build}, but ${trouble}. "swarm check" there shows more.`;
     return `It is back on ${from.build}, and healthy. Fix the cause, and run this command again to continue.`;
   }
 
-  /** Also replaces `swarm` on the host, whose `restart-daemon` would put the old version back. */
+  /**
+   * Also makes the new build the host's `swarm` command, since the old command's `restart-daemon` would bring the old
+   * build back.
+   */
   async #stay(): Promise<string> {
     await this.#host.adopt(this.#target.build);
     const { from, oldFilesOn } = this.#step;
@@ -136,7 +146,7 @@ While no manager answers, install that package there by hand, and run "swarm res
 To take the whole swarm back, restore the backup from before the upgrade: see "Downgrade" in docs/guides/upgrades.md.`;
   }
 
-  /** Waits until the node is healthy with a build. Returns why it is not. */
+  /** Waits until the node is healthy with a build. Returns the problem if it is not healthy by the timeout. */
   #problemAfterRestart(build: string, timeout: Millis): Promise<string | undefined> {
     const { clock, view } = this.#upgrade;
     const before = this.#step.node;
@@ -155,9 +165,11 @@ To take the whole swarm back, restore the backup from before the upgrade: see "D
   }
 }
 
-/** The level that the swarm has, or is about to get: the lowest that its managers have reported. */
+/**
+ * Returns the feature level that the swarm has, or is about to get: the lowest level that its managers have reported.
+ */
 function levelOf(view: SwarmView, target: Release, upgraded?: string): number {
-  // A manager of 0.1.0 passes on the version of a node, but not its level.
+  // The build is checked too, since a manager of 0.1.0 passes on a node's version, but not its level.
   const levels = managersOf(view).map(({ id, description }) =>
     id === upgraded || description?.swarm_version === target.build ? target.level : (description?.feature_level ?? 0),
   );
@@ -168,6 +180,9 @@ function levelOf(view: SwarmView, target: Release, upgraded?: string): number {
 const mayGoBack = ({ node, from }: Step, target: Release, view: SwarmView): boolean =>
   !node.manager_status || levelOf(view, target) <= from.level;
 
-/** For when no manager answers. `view` is from before the restart, and the node may have reported since. */
+/**
+ * For when no manager responds. `view` is from before the restart, so assume that the node has reported its new level
+ * since.
+ */
 const mayGoBackUnseen = ({ node, from }: Step, target: Release, view: SwarmView): boolean =>
   !node.manager_status || levelOf(view, target, node.id) <= from.level;

@@ -1,4 +1,4 @@
-/** The plan of an upgrade, as data. Pure. */
+/** Plans a rolling upgrade: which nodes are upgraded, in which order, and what prevents that. No I/O. */
 import { bytesSize } from '../../../lib/human.js';
 import { limits } from '../../../lib/limits.js';
 import { nodeName } from '../../../model/node/name.js';
@@ -16,26 +16,29 @@ import {
 import { managersOf, type SwarmView } from '../view.js';
 import { problemSeenByManagers, problemReportedByNode } from '../node-health.js';
 
-/** `runtime`: the Node.js that the host would get, in words. */
+/** `runtime` describes the Node.js that the host would get. */
 type Found = Survey & { runtime?: string | undefined };
 export type Visit = VisitWith<Found>;
 
 export interface Step extends NodeStep {
   from: Release;
-  /** The id of the node that has the files of `from`: this one, or else a manager. Undefined: there is no way back. */
+  /**
+   * The id of the node that has the files of the `from` release: this node, or else a manager. Undefined if a rollback
+   * is impossible.
+   */
   oldFilesOn: string | undefined;
   runtime: string | undefined;
 }
 
 export interface Plan extends RollingPlan<Step> {
   target: Release;
-  /** What the user should know first. */
+  /** What the user should know before confirming. */
   warnings: string[];
 }
 
 export interface Findings {
   view: SwarmView;
-  /** By node id. Nodes without one are left as they are. */
+  /** What was found on each host, keyed by node id. Nodes without an entry are not upgraded. */
   visits: ReadonlyMap<string, Visit>;
   target: Release;
   /** The size of the unpacked package. */
@@ -51,7 +54,7 @@ export function planUpgrade(findings: Findings): Plan {
   return { target, steps, obstacles, warnings: warningsOf(steps, findings) };
 }
 
-/** Returns why the target is no upgrade, or undefined. */
+/** Returns a message if the target would be a downgrade, or else undefined. */
 export function olderThanSwarm(target: Release, { nodes, level }: SwarmView): string | undefined {
   const newer = nodes.find((node) => isOlder(target.build, node.description?.swarm_version ?? ''));
   const why = newer
@@ -60,7 +63,7 @@ export function olderThanSwarm(target: Release, { nodes, level }: SwarmView): st
   return why ? `${target.build} is an older version: ${why}. A downgrade requires restoring a backup.` : undefined;
 }
 
-/** Returns the node's step, an obstacle, or undefined if there is nothing to do. */
+/** Returns the node's step, an obstacle as text, or undefined if there is nothing to do. */
 function stepFor(node: Node, visit: Visit, { view, target, bytes, visits }: Findings): Step | string | undefined {
   const found = foundOn(node, visit);
   if (typeof found === 'string') return found;
@@ -69,7 +72,7 @@ function stepFor(node: Node, visit: Visit, { view, target, bytes, visits }: Find
     ? (problemReportedByNode(status) ?? problemSeenByManagers(node))
     : 'its swarmd does not answer';
   const runs = status?.version ?? '';
-  // The note on the host is outdated if somebody has since installed a third version by hand.
+  // The host's record of an unfinished upgrade is stale if somebody has since installed a third version by hand.
   const begunFrom = trouble !== undefined || runs === target.build ? survey.upgradingFrom : undefined;
   if (!begunFrom && runs === target.build) return undefined;
   if (!begunFrom && trouble !== undefined) return `${trouble}.`;
@@ -88,7 +91,7 @@ function stepFor(node: Node, visit: Visit, { view, target, bytes, visits }: Find
 }
 
 function lackOfRoom({ room, runtime }: Found, bytes: number): string | undefined {
-  // Both may be on one disk.
+  // The programs and the state may share one disk, so each must have room for everything.
   const needed = limits.disk_free_least_bytes + 2 * bytes + (runtime === undefined ? 0 : limits.nodejs_bytes_max);
   const short = Object.values(room).find((place) => place.bytes < needed);
   return short && `only ${bytesSize(short.bytes)} are free for ${short.folder}, and ${bytesSize(needed)} are needed.`;

@@ -3,7 +3,7 @@ import { renderTable } from '../../render/table.js';
 import { roleOf } from '../rolling/plan.js';
 import type { Plan } from './plan.js';
 
-/** `addressOf`: where the host of a node is reached. `backup`: the file that is written first. */
+/** `getAddress` returns the address of a node's host. `backupFile` is written before the upgrade begins. */
 export function renderPlan(
   { target, steps, warnings }: Plan,
   addressOf: (id: string) => string,

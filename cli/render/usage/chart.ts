@@ -1,4 +1,7 @@
-/** One line of the resource history as a chart of characters. It needs no colours. */
+/**
+ * Draws one measure of the resource usage history as a text chart, which needs no colours. A "point" is one time step
+ * of the history.
+ */
 import type { Zone } from '../../../lib/time-zone.js';
 import type { Usage, UsageLine } from '../../../model/usage/history.js';
 import { BARS, highest, HOLE, localTime, timeOf, type Style } from './words.js';
@@ -7,9 +10,9 @@ const PEAK = '░';
 const LIMIT = '╌';
 export const LEGEND = `█ mean   ${PEAK} peak   ${LIMIT} limit   ${HOLE} not measured`;
 
-/** Of the amounts at the left, such as "999KiB/s". */
+/** The width of the y-axis labels, such as "999KiB/s". */
 const LABEL_WIDTH = 8;
-/** A limit that is further above the peak would flatten the chart. The title still names it. */
+/** A limit above this multiple of the peak is not drawn, since it would flatten the chart. The title still shows it. */
 const LIMIT_WITHIN = 5;
 
 /** Returns how many points fit into a chart of this width. */
@@ -31,7 +34,7 @@ export function chart(usage: Usage, line: UsageLine, style: Style, { width, zone
   return [title(usage, line, style, zone), ...drawn, ...axis(usage, stretch, zone)].map((text) => text.trimEnd());
 }
 
-/** `row` counts from the bottom, and the heights are in rows. A measured 0 has the lowest bar. */
+/** `row` counts from the bottom, and the heights are in rows. A measured 0 gets the lowest bar. */
 function cell(row: number, rows: number, [mean = NaN, peak = NaN, limit = NaN]: readonly number[]): string {
   if (Number.isNaN(mean)) return HOLE;
   const bar = Math.max(1, Math.round(mean * BARS.length));
@@ -48,12 +51,12 @@ function title(usage: Usage, line: UsageLine, { title: name, show }: Style, zone
   return `${name}: ${[...facts, ...(limit === undefined ? [] : [`limit ${show(limit)}`])].join(', ')}`;
 }
 
-/** Minutes between two marks. */
+/** The possible intervals between two ticks of the time axis, in minutes. */
 const MARK_EVERY = [1, 2, 5, 10, 15, 30, 60, 120, 180, 240, 360, 720, ...[1, 2, 3, 7, 14].map((days) => days * 1440)];
-/** Columns that a mark needs for its time. */
+/** The columns that a tick needs for its label. */
 const MARK_WIDTH = 8;
 
-/** A mark is at the point that contains a round time. Midnight shows the date. */
+/** A tick is drawn at the point that contains a round time. A tick at midnight shows the date. */
 function axis(usage: Usage, stretch: number, zone: Zone): string[] {
   const least = (usage.step_seconds / 60) * (MARK_WIDTH / stretch);
   const every = 60_000 * (MARK_EVERY.find((minutes) => minutes >= least) ?? Math.ceil(least / 1440) * 1440);

@@ -1,4 +1,4 @@
-/** A table of nodes and services, each with a small chart, the mean and the peak of its processor and memory. */
+/** Renders a table of nodes and services, each with a sparkline, the mean and the peak of its CPU and memory usage. */
 import { groupBy } from '../../../lib/group-by.js';
 import type { UsageSeries } from '../../../model/usage/history.js';
 import { naturalOrder } from '../../../lib/human.js';
@@ -7,16 +7,19 @@ import { BARS, highest, HOLE, STYLES } from './words.js';
 
 export const SUMMARY_MEASURES = ['cpu', 'memory'] as const;
 
-/** Longer names make the table wider than asked for. */
+/** Longer names make the table wider than requested. */
 const NAME_WIDTH = 22;
 const FIGURE_WIDTH = 7;
 const GAP = '  ';
 
-/** Returns how many points fit into each small chart of a table of this width. */
+/** Returns how many data points fit into each sparkline of a table of this width. */
 export const summaryPoints = (width: number): number =>
   Math.max(8, Math.floor((width - NAME_WIDTH) / SUMMARY_MEASURES.length) - GAP.length - 2 * FIGURE_WIDTH);
 
-/** Returns one table for each kind. A chart has `room` characters; those with more points show the highest means. */
+/**
+ * Returns one table for each kind of series. A series with more points than `chartWidth` is downsampled to the highest
+ * mean of each bucket.
+ */
 export function summaryTables(all: readonly UsageSeries[], room: number): string[][] {
   const nameWidth = highest(all.flatMap(({ kind, name }) => [kind.length, onOneLine(name).length]));
   const points = highest(all.flatMap(({ lines }) => lines.map(({ means }) => means.length)));
@@ -46,7 +49,7 @@ function fewer(values: readonly number[], count: number): number[] {
   });
 }
 
-/** From 0 to the highest value. */
+/** The scale runs from 0 to the highest value, or to `minScale` if that is higher. */
 function sparkline(values: readonly number[], least: number): string {
   const top = Math.max(highest(values), least);
   return values.map((value) => BARS[Math.round((value / top) * (BARS.length - 1))] ?? HOLE).join('');

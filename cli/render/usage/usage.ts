@@ -21,7 +21,7 @@ export function renderSummary(usage: Usage, { width, zone }: Screen): string {
   return paragraphs([[span, legend], ...summaryTables(usage.series, summaryPoints(width))]);
 }
 
-/** The services of a stack get a table below its charts. */
+/** A stack's services are shown as a table below the stack's charts. */
 export function renderCharts(usage: Usage, screen: Screen): string {
   const stack = usage.series.find(({ kind }) => kind === 'stack')?.name;
   const members = usage.series.filter((series) => series.stack === stack);
@@ -37,7 +37,7 @@ export function renderCharts(usage: Usage, screen: Screen): string {
 
 const NOTHING = 'Nothing was measured in this time. A minute shows 15 seconds after its end.';
 
-/** A hole is null. Digits that the history does not keep are left out. */
+/** A point without a measurement becomes null. Numbers are rounded to the precision that the history stores. */
 export const usageJson = (usage: Usage): string =>
   `${JSON.stringify(usage, (_, value: unknown) =>
     typeof value === 'number' ? (value >= 1000 ? Math.round(value) : Number(value.toPrecision(4))) : value,

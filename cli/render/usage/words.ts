@@ -1,4 +1,4 @@
-/** Amounts and times of the resource history, as short texts. */
+/** Formats the amounts and times of the resource usage history, and defines the chart style of each measure. */
 import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { counted, formatBytes } from '../../../lib/format.js';
 import { offsetText, type Zone } from '../../../lib/time-zone.js';
@@ -7,14 +7,15 @@ import type { KeptMeasure, Usage } from '../../../model/usage/history.js';
 export interface Style {
   title: string;
   show: (value: number) => string;
-  /** A chart reaches at least this high, so that noise does not look like load. */
+  /** A chart's scale reaches at least this high, so that noise does not look like load. */
   least: number;
+  /** The chart's height, in lines. */
   rows: number;
 }
 
 const digits = (value: number): string => value.toFixed(value > 0 && value < 9.95 ? 1 : 0);
 
-/** Has at most three digits, so that it fits beside a chart. */
+/** Uses at most three digits, so that the text fits beside a chart. */
 const size = (bytes: number): string =>
   formatBytes(bytes, {
     round: (value, unit) => (unit === 'B' ? value.toFixed(0) : digits(value)),
@@ -22,7 +23,7 @@ const size = (bytes: number): string =>
     nextFrom: 999.5,
   });
 
-/** One request in a minute must not look like none. */
+/** Keeps one significant digit, so that one request per minute is not shown as 0. */
 const perSecond = (count: number): string => `${count > 0 && count < 0.095 ? count.toPrecision(1) : digits(count)}/s`;
 
 const time = (seconds: number): string => (seconds < 0.9995 ? `${digits(seconds * 1000)}ms` : `${digits(seconds)}s`);
@@ -42,11 +43,11 @@ export const STYLES: Readonly<Record<KeptMeasure, Style>> = {
   latency: { title: 'Time to answer', show: time, least: 0.01, rows: 3 },
 };
 
-/** Returns the beginning of a point. */
+/** Returns the start time of a data point. */
 export const timeOf = ({ start, step_seconds }: Usage, point: number): Millis =>
   parseTime(start) + point * step_seconds * 1000;
 
-/** Returns "2026-01-31 22:00" by the clocks of a zone. */
+/** Returns a time such as "2026-01-31 22:00" in a time zone. */
 export const localTime = (at: Millis, zone: Zone): string =>
   rfc3339(at + zone(at))
     .slice(0, 16)
@@ -64,7 +65,7 @@ function stepInWords(minutes: number): string {
 }
 
 export const HOLE = '·';
-/** From one eighth of a row to all of it. */
+/** Bars from one eighth of a line's height to its full height. */
 export const BARS = [...'▁▂▃▄▅▆▇█'];
 
 export const highest = (values: readonly number[]): number =>

@@ -1,4 +1,7 @@
-/** The root of the API over the network. It is created when somebody first needs it. */
+/**
+ * The root CA for clients that use the API over the network. It is separate from the root CA of the nodes, and is
+ * created on first use.
+ */
 import type { Clock, Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import type { Random } from '../../../lib/random.js';
@@ -16,7 +19,10 @@ interface Options {
   random: Random;
 }
 
-/** `isReplaced`: a new root takes the place of the stored one, which ends all certificates. */
+/**
+ * Returns the API's root CA, and creates it if there is none. With `shouldReplace`, a new root replaces the stored one,
+ * which revokes all certificates.
+ */
 export async function apiRoot({ store, clock, random }: Options, isReplaced = false): Promise<ApiCa> {
   const stored = clusterIn(store.view);
   if (stored.api_ca && !isReplaced) return stored.api_ca;
@@ -24,16 +30,17 @@ export async function apiRoot({ store, clock, random }: Options, isReplaced = fa
   const api_ca = { certificate: Buffer.from(root.certificatePem), key: Buffer.from(root.keyPem) };
   await store.update((view) => {
     const cluster = clusterIn(view);
-    if (cluster.api_ca && !isReplaced) return []; // another manager was faster
+    if (cluster.api_ca && !isReplaced) return []; // another manager created it first
     return [{ action: 'update', kind: 'cluster', object: makeCluster({ ...cluster, api_ca }) }];
   });
   return clusterIn(store.view).api_ca ?? api_ca;
 }
 
 /**
- * Returns a client's certificate that only its grant makes valid. Versions before 0.7.0 give root to whatever the root
- * has signed, so the key that signs here is thrown away. The issuer has the root's name anyway: Docker's clients
- * present no certificate of an issuer that the server has not named.
+ * Issues a client certificate that is valid only through its grant (the stored record of its hash and role), not
+ * through its signature. Versions before 0.7.0 give root access to any certificate that the API's root has signed, so
+ * this one is signed by a throwaway key. The issuer still has the root's name, because Docker's clients only present
+ * certificates of an issuer that the server has named.
  */
 export async function issueUnvouched(
   view: StoreView,

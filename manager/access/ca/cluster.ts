@@ -1,4 +1,7 @@
-/** Creates a cluster's first object with its own root, and finds what signs certificates in a cluster. */
+/**
+ * Creates the cluster object with its root CA, and finds the root that signs certificates. During a root rotation there
+ * are two roots: the current one, and the new one that will replace it.
+ */
 import { nanosToMillis, type Millis, type Nanos } from '../../../lib/clock.js';
 import { newId } from '../../../lib/id.js';
 import type { Random } from '../../../lib/random.js';
@@ -14,7 +17,7 @@ import { rotateJoinToken } from './tokens.js';
 import { locksManagers, newUnlockKey } from './unlock-key.js';
 
 // Docker's defaults (docker swarm update --help), except for the heartbeat: with Docker's 5 s, a lost node's tasks
-// would wait for 15 s. One message a second from each of a hundred nodes is nothing to a manager.
+// would wait for 15 s. One message a second from each of a hundred nodes is a negligible load for a manager.
 const CERT_EXPIRY: Nanos = 90 * 24 * 3600e9;
 const HEARTBEAT_PERIOD: Nanos = 1e9;
 const TASK_HISTORY = 5;
@@ -59,25 +62,28 @@ export async function createCluster(options: {
   });
 }
 
-/** Returns the root that join tokens name. */
+/** Returns the current root, whose digest is in the join tokens. */
 export function rootOf({ root_ca }: Cluster): Root {
   return { certificatePem: root_ca.certificate.toString('utf8'), keyPem: root_ca.key.toString('utf8') };
 }
 
 export interface Signer extends Root {
-  /** Sent along with each certificate. */
+  /** The cross-signed certificate that is sent along with each issued certificate. Empty except during a rotation. */
   chainPem: string;
-  /** External CAs that sign with this root. If there are none, the managers sign, and have its key. */
+  /**
+   * URLs of the external CAs that sign with this root. If there are none, the managers have the root's key and sign
+   * themselves.
+   */
   urls: readonly string[];
 }
 
-/** Returns what signs the certificates of nodes that know only one root. */
+/** Returns the signer of the current root, even during a rotation. Nodes that support only one root need it. */
 export function presentSigner(cluster: Cluster): Signer {
   const root = rootOf(cluster);
   return { ...root, chainPem: '', urls: externalFor(cluster, root.certificatePem) };
 }
 
-/** Returns what signs the nodes' certificates at present. */
+/** Returns the signer of node certificates: the new root during a rotation, else the current root. */
 export function signerOf(cluster: Cluster): Signer {
   const { rotation } = cluster.root_ca;
   if (!rotation) return presentSigner(cluster);
@@ -86,12 +92,12 @@ export function signerOf(cluster: Cluster): Signer {
   return { certificatePem, keyPem, chainPem, urls: externalFor(cluster, certificatePem) };
 }
 
-/** Returns the external CAs that sign with this root. */
+/** Returns the URLs of the external CAs that sign with this root. */
 export function externalFor({ spec }: Pick<Cluster, 'spec'>, rootPem: string): string[] {
   const root = onOneLine(rootPem);
   return spec.external_cas.filter(({ ca_cert }) => onOneLine(ca_cert.toString('utf8')) === root).map(({ url }) => url);
 }
-/** Removes what openssl writes around a certificate. */
+/** Removes whitespace and the text that openssl writes around a certificate. */
 const onOneLine = (pem: string): string => certificatesIn(pem).join('').replace(/\s/g, '');
 
 /** Returns the roots that nodes must trust, in PEM, the signing one first. */

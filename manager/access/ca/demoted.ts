@@ -4,9 +4,9 @@ import type { Node } from '../../../proto/types.js';
 import { roleOf } from '../../rules/objects/role.js';
 
 /**
- * Whether a node with a manager's certificate was demoted: it is a worker, and this certificate or a later one is in
- * the store. Without the second condition, a manager that lags behind would treat a node that was just promoted as
- * demoted.
+ * Whether a node that presents a manager certificate has been demoted: the store has it as a worker, and has this
+ * certificate or a later one. Without the second condition, a manager whose store lags would treat a node that was just
+ * promoted as demoted.
  */
 export function wasDemoted(
   node: Node | undefined,

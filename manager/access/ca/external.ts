@@ -10,9 +10,9 @@ import { messageOf, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { Identity } from '../../../proto/rpc/identity.js';
 
-/** Less than a node waits for its certificate. */
+/** Shorter than the time that a node waits for its certificate. */
 const TIMEOUT_MS: Millis = 4_000;
-/** Without any answer, all CAs have been asked after this time. */
+/** If no CA responds, the requests are staggered so that all CAs have been tried within this time. */
 const PATIENCE_MS: Millis = 1_500;
 const systemClock = new SystemClock();
 
@@ -34,9 +34,9 @@ export interface ExternalOptions {
 }
 
 /**
- * Returns the certificate, in PEM, from the first of `urls` that signs. Asks the next one when one fails or does not
- * answer soon, since the caller's timeout is too short for several dead ones. Throws EXTERNAL_CA with the error of the
- * last one.
+ * Returns the certificate, in PEM, from the first of `urls` that signs. Tries the next URL as soon as a request fails
+ * or is slow, since the caller's timeout is too short to wait for several unreachable CAs in turn. Throws EXTERNAL_CA
+ * with the error of the last URL.
  */
 export async function signExternally(
   urls: readonly string[],

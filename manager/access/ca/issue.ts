@@ -1,4 +1,7 @@
-/** Creates certificates: the root's, once, and those of nodes. Callers pass the root and its key. */
+/**
+ * Creates X.509 certificates: root CAs, node certificates, and certificates for the API. Callers pass the signing root
+ * with its key.
+ */
 import type { webcrypto } from 'node:crypto';
 import { isIP } from 'node:net';
 import { HOUR, type Millis } from '../../../lib/clock.js';
@@ -26,13 +29,19 @@ import {
   X509CertificateGenerator,
 } from '../../../proto/x509.js';
 
-const ROOT_LIFETIME: Millis = 20 * 365 * 24 * HOUR; // swarmkit's
-/** A root must outlast a wrong clock at its creation: it begins in 1970, and its lifetime not before this time. */
+const ROOT_LIFETIME: Millis = 20 * 365 * 24 * HOUR; // as in swarmkit
+/**
+ * A root must stay valid even if the clock was wrong at its creation. So it is valid from 1970, and its lifetime is
+ * counted from this date at the earliest.
+ */
 const ROOT_AGES_FROM: Millis = Date.UTC(2026, 0);
-/** Certificates become valid before they are created, so that a node whose clock is behind can use its own at once. */
+/**
+ * Certificates become valid before they are created, so that a node whose clock is behind can use a new certificate at
+ * once.
+ */
 const BACKDATE: Millis = HOUR;
 
-/** A root that every node trusts, with its key, which only managers have. In PEM. */
+/** A root CA's certificate, which every node trusts, and its private key, which only managers have. Both in PEM. */
 export interface Root {
   certificatePem: string;
   keyPem: string;
@@ -64,8 +73,8 @@ export async function createRoot(clusterId: string, now: Millis, random: Random,
 }
 
 /**
- * Issues a certificate for the key of a request. Ignores everything else in the request, since the cluster decides
- * which node it is. Throws CSR_INVALID.
+ * Issues a node certificate for the public key in a certificate signing request (CSR). Ignores everything else in the
+ * CSR, since the cluster decides the node's identity. Throws CSR_INVALID.
  */
 export async function issue(
   root: Root,
@@ -86,8 +95,8 @@ export async function issue(
 }
 
 /**
- * Issues a certificate for a user of the Docker API over the network, or, with `hosts`, for a manager that serves it
- * there. Throws CSR_INVALID.
+ * Issues a client certificate for the Docker API over the network. With `hosts`, issues a server certificate for a
+ * manager that serves the API. Throws CSR_INVALID.
  */
 export async function issueForApi(
   root: Root,
@@ -141,7 +150,10 @@ async function certify(
   return certificatePem(certificate);
 }
 
-/** Reading a root costs as much as signing with it, and all nodes of a cluster ask for certificates of the same. */
+/**
+ * Parsing a root costs as much as signing with it, and all nodes of a cluster use the same root. So the last one is
+ * cached.
+ */
 let lastIssuer: (Root & { issuer: ReturnType<typeof readIssuer> }) | undefined;
 
 function issuerOf(root: Root): ReturnType<typeof readIssuer> {
@@ -197,7 +209,8 @@ export function checkCsrSize({ byteLength }: Uint8Array): void {
 }
 
 /**
- * Returns the key in a request, after its signature has proved that the sender has the private key. Throws CSR_INVALID.
+ * Returns the public key in a CSR, after the CSR's signature has proved that the sender has the private key. Throws
+ * CSR_INVALID.
  */
 export async function checkRequest(csr: Uint8Array): Promise<Pkcs10CertificateRequest['publicKey']> {
   checkCsrSize(csr);

@@ -63,7 +63,7 @@ export function nodeCaHandlers(dependencies: Dependencies, clocks?: NodeClocks):
         return early ? backdate(dependencies, early, request) : renewCertificate(dependencies, nodeId, request);
       }
       checkCheaply(request, store.view);
-      // All waiting callers share a barrier, so wrong tokens cost the other managers almost nothing.
+      // All waiting callers share a barrier, so requests with wrong tokens cost the other managers almost nothing.
       await joiners.ask();
       return join(dependencies, request, call);
     }),
@@ -71,8 +71,8 @@ export function nodeCaHandlers(dependencies: Dependencies, clocks?: NodeClocks):
 }
 
 /**
- * Refuses what can be refused at no cost: a request that is too long, and a token that never belonged to this cluster.
- * Throws TOKEN_FORMAT, TOKEN_INVALID, CSR_INVALID.
+ * Runs the checks that need no barrier: rejects a CSR that is too long, and a token that never belonged to this
+ * cluster. Throws TOKEN_FORMAT, TOKEN_INVALID, CSR_INVALID.
  */
 function checkCheaply({ token, csr }: IssueNodeCertificateRequest, view: StoreView): void {
   const { digest } = parseJoinToken(token);
@@ -81,7 +81,10 @@ function checkCheaply({ token, csr }: IssueNodeCertificateRequest, view: StoreVi
   if (cluster && cluster.root_ca.digest !== digest) throw swarmError('TOKEN_INVALID', {});
 }
 
-/** Creates a new node by its token. Throws TOKEN_FORMAT, TOKEN_INVALID, LIMIT_REACHED, MANAGER_TOO_OLD, CSR_INVALID. */
+/**
+ * Creates a new node with the role of its join token. Throws TOKEN_FORMAT, TOKEN_INVALID, LIMIT_REACHED,
+ * MANAGER_TOO_OLD, CSR_INVALID.
+ */
 async function join(
   dependencies: Dependencies,
   request: IssueNodeCertificateRequest,
@@ -91,7 +94,7 @@ async function join(
   const role = roleByToken(request.token, store.view);
   const nodeId = newId(random);
   const { certificate, answer } = await certify(dependencies, request, nodeId, role);
-  signal.throwIfAborted(); // a caller that has given up joins again as another node
+  signal.throwIfAborted(); // a caller that gave up will join again as a new node
   await store.update((view) => {
     roleByToken(request.token, view); // the token may have been rotated while the certificate was created
     if (role === 'manager') {
@@ -128,7 +131,7 @@ export async function renewOwnCertificate(
   }
 }
 
-/** Renews the certificate of a node, with its present role. Throws NODE_REMOVED, CSR_INVALID. */
+/** Renews the certificate of a node, with its current role. Throws NODE_REMOVED, CSR_INVALID. */
 async function renewCertificate(
   dependencies: Dependencies,
   nodeId: string,
@@ -148,8 +151,9 @@ interface Early {
 }
 
 /**
- * Returns the caller's certificate if it is not valid yet. To a manager whose clock is behind, an expired one looks the
- * same. So it must also end after each time in the store.
+ * Returns the caller's certificate if it is not valid yet. To a manager whose clock is behind, an expired certificate
+ * can look the same. So the certificate must also expire after the last update of the cluster, of each node and of each
+ * service.
  */
 function earlyOf(caller: Caller, view: StoreView): Early | undefined {
   const early = caller.kind === 'anonymous' ? caller.early : undefined;
@@ -159,8 +163,9 @@ function earlyOf(caller: Caller, view: StoreView): Early | undefined {
 }
 
 /**
- * Replaces a certificate that is not valid yet. The clock may have been ahead then, or be behind now. So the new one
- * keeps the end of the old one, and is not stored: demoted.ts relies on the order of the dates. Throws NODE_REMOVED.
+ * Replaces a certificate that is not valid yet. The clock may have been ahead when it was issued, or be behind now. So
+ * the new certificate keeps the old one's expiry, and is not stored: demoted.ts relies on the order of the dates.
+ * Throws NODE_REMOVED.
  */
 async function backdate(
   dependencies: Dependencies,
@@ -178,7 +183,7 @@ function nodeToRenew(caller: Caller): string {
 
 type SigningRequest = Pick<IssueNodeCertificateRequest, 'csr' | 'takes_chain'>;
 
-/** Returns the part of the certificate that is stored, and the answer for the node. */
+/** Signs a certificate. Returns the record to store in the node object, and the response for the node. */
 async function certify(
   { store, clock, random, identity }: Dependencies,
   { csr, takes_chain }: SigningRequest,

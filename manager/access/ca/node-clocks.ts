@@ -1,4 +1,7 @@
-/** What the clocks of the nodes say, from their samples and from `CompareClocks`. It is only in memory. */
+/**
+ * Tracks the wall-clock time of each node, as reported in its usage samples and `CompareClocks` calls. The readings are
+ * only kept in memory.
+ */
 import type { Clock, Millis } from '../../../lib/clock.js';
 import type { Clocks } from '../../../model/health/problem.js';
 
@@ -9,7 +12,10 @@ const TIME_MAX: Millis = Date.UTC(9999, 0);
 export class NodeClocks implements Clocks {
   readonly ownId: string;
   readonly #clock: Clock;
-  /** The oldest first. `at` is monotonic, so a reading stays true when this manager's own clock is set. */
+  /**
+   * The latest reading by node id, oldest first. `at` is monotonic, so a reading stays correct when this manager's own
+   * clock is set.
+   */
   readonly #readings = new Map<string, { time: Millis; at: Millis }>();
 
   constructor(ownId: string, clock: Clock) {
@@ -17,7 +23,7 @@ export class NodeClocks implements Clocks {
     this.#clock = clock;
   }
 
-  /** Ignores what is no time, such as the 0 of an older node. */
+  /** Records a node's time. Ignores implausible values, such as the 0 that nodes of older versions send. */
   note(nodeId: string, time: Millis): void {
     if (!(time > 0 && time < TIME_MAX)) return;
     const now = this.#clock.monotonic();

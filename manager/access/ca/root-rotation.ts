@@ -1,5 +1,5 @@
 /**
- * Ends the rotation of the root.
+ * The leader's loop that completes a rotation of the root CA, once every node has a certificate of the new root.
  *
  * Owns: when the old root is removed. Watches: the root of each node's certificate, removals of nodes. Writes: the
  * cluster's root and its join tokens. Never: gives up on a node; begins a rotation, which a user does

@@ -1,8 +1,8 @@
 /**
- * The steps of a rotation of the root. It begins with a new root, cross-signed by the present one. From then on,
- * managers sign with the new root, and nodes trust both. It ends when every node uses a certificate of the new root:
- * the old root is then removed, and join tokens name the new one. Another rotation that begins meanwhile replaces the
- * new root. Pure, except for the creation of keys.
+ * The steps of a root CA rotation. A rotation begins with a new root, cross-signed by the current one. From then on,
+ * managers sign with the new root, and nodes trust both. It completes when every node uses a certificate of the new
+ * root: the old root is then removed, and the join tokens name the new one. A rotation that begins meanwhile replaces
+ * the new root. The functions are pure, except for the creation of keys.
  */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { DAY, parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
@@ -22,11 +22,15 @@ import { createRoot, type Root } from './issue.js';
 import { signNextRoot, type SignOptions } from './sign.js';
 import { rotateJoinToken } from './tokens.js';
 
-/** As in swarmkit. A root that expires sooner would soon have to be rotated again. */
+/**
+ * The minimum remaining lifetime of a user's root, as in swarmkit. A root that expires sooner would soon have to be
+ * rotated again.
+ */
 const LIFETIME_MIN: Millis = 365 * DAY;
 
 /**
- * Returns a rotation to the requested root. `cluster`: with its new specification. Throws ROOT_INVALID, EXTERNAL_CA.
+ * Returns a rotation to the requested root. `cluster` must already have its new specification. Throws ROOT_INVALID,
+ * EXTERNAL_CA.
  */
 export async function beginRotation(cluster: Cluster, newRoot: NewRoot, options: SignOptions): Promise<RootRotation> {
   const { now, random } = options;
@@ -40,7 +44,10 @@ export async function beginRotation(cluster: Cluster, newRoot: NewRoot, options:
   };
 }
 
-/** Managers whose version knows only one root would lose the other. Throws ROTATION_TOO_EARLY. */
+/**
+ * Throws ROTATION_TOO_EARLY if a manager's version supports only one root, since that manager would lose the other
+ * root.
+ */
 export function checkManagersRotate(nodes: Iterable<Node>): void {
   const old = [...nodes].filter((node) => roleOf(node) === 'manager' && !node.description?.tls_info);
   const names = old.map(({ id, description }) => description?.hostname ?? id);
@@ -48,7 +55,7 @@ export function checkManagersRotate(nodes: Iterable<Node>): void {
 }
 
 /**
- * Returns the cluster after its rotation. Undefined if there is no rotation, or if some nodes still need the present
+ * Returns the cluster after its rotation. Undefined if there is no rotation, or if some nodes still need the current
  * root.
  */
 export function endRotation(cluster: Cluster, nodes: Iterable<Node>, random: Random): Cluster | undefined {
@@ -66,7 +73,7 @@ export function endRotation(cluster: Cluster, nodes: Iterable<Node>, random: Ran
 
 const invalid = (detail: string, cause?: unknown): SwarmError => swarmError('ROOT_INVALID', { detail }, { cause });
 
-/** Returns a user's root in the format in which we write our own. Throws ROOT_INVALID. */
+/** Validates a root that a user has supplied, and returns it in the format of generated roots. Throws ROOT_INVALID. */
 async function givenRoot(cluster: Cluster, { certificate, key }: NewRoot, now: Millis): Promise<Root> {
   if (certificate.length === 0) throw invalid('its certificate is missing');
   if (certificate.length + key.length > limits.root_bytes_max)

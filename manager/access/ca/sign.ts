@@ -1,4 +1,6 @@
-/** Signs a node's certificate, with the managers' key or by an external CA that has the key. */
+/**
+ * Signs node certificates, either with the root key that the managers have, or through an external CA that has the key.
+ */
 import { X509Certificate } from 'node:crypto';
 import type { Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -14,14 +16,14 @@ import { checkRequest, crossSign, issue, type Root, type Subject } from './issue
 
 export interface SignOptions {
   now: Millis;
-  /** Of the certificate, in place of the cluster's lifetime. An external CA decides by itself. */
+  /** Expiry of the certificate, which overrides the cluster's certificate lifetime. An external CA ignores it. */
   notAfter?: Millis | undefined;
   random: Random;
   /** This manager's identity, for external CAs. Undefined if it has none yet. */
   identity: Identity | undefined;
 }
 
-/** Returns only the certificate, in PEM. Throws CSR_INVALID, EXTERNAL_CA. */
+/** Returns the certificate in PEM, without its chain. Throws CSR_INVALID, EXTERNAL_CA. */
 export async function sign(
   cluster: Cluster,
   signer: Signer,
@@ -52,8 +54,8 @@ export async function sign(
 }
 
 /**
- * Returns a certificate with the name and key of the root `next`, signed by the present root, in PEM. With it, nodes
- * that know only the present root trust what `next` has signed. Throws ROOT_INVALID, EXTERNAL_CA.
+ * Returns a certificate with the name and key of the root `next`, signed by the current root, in PEM. With it, nodes
+ * that know only the current root trust what `next` has signed. Throws ROOT_INVALID, EXTERNAL_CA.
  */
 export async function signNextRoot(
   cluster: Cluster,

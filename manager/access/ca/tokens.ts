@@ -5,15 +5,16 @@ import { formatJoinToken, parseJoinToken } from '../../../proto/join-token.js';
 import type { Cluster, NodeRole } from '../../../proto/types.js';
 
 /**
- * Creates a new token for the root with this digest. The replaced token is no longer valid, but nodes that joined with
- * it stay.
+ * Creates a new join token for the root with this digest. The replaced token is no longer valid, but nodes that joined
+ * with it stay.
  */
 export function rotateJoinToken(digest: string, random: Random): string {
   return formatJoinToken({ digest, secret: newTokenSecret(random) });
 }
 
 /**
- * Returns the role that a token gives, or undefined if it is not a present token of the cluster. Throws TOKEN_FORMAT.
+ * Returns the role that a join token grants, or undefined if it is not a current token of the cluster. Throws
+ * TOKEN_FORMAT.
  */
 export function roleOfToken(token: string, { root_ca }: Cluster): NodeRole | undefined {
   parseJoinToken(token);

@@ -4,7 +4,6 @@ import { SEAL_KEY_BYTES } from '../../../lib/seal.js';
 import type { ClusterSpecInput } from '../../../proto/gen/swarm/v1/ClusterSpec.js';
 import type { ClusterSpec } from '../../../proto/types.js';
 
-/** Whether the specification enables autolock. */
 export function locksManagers(spec: Pick<ClusterSpecInput, 'encryption_config'>): boolean {
   return spec.encryption_config?.auto_lock_managers === true;
 }
@@ -14,9 +13,8 @@ export function newUnlockKey(random: Random): Buffer {
 }
 
 /**
- * Returns the unlock key of a cluster whose key was `before` and whose specification will be `spec`: none without
- * autolock, else the same one. It is a new one if there was none, or if `rotate` is set. Throws AUTOLOCK_OFF for
- * `rotate` without autolock.
+ * Returns the cluster's unlock key after an update to `spec`. It is empty without autolock. With autolock it is
+ * `currentKey`, or a new key if there was none or `rotate` is set. Throws AUTOLOCK_OFF for `rotate` without autolock.
  */
 export function nextUnlockKey(
   before: Buffer,

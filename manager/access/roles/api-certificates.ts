@@ -21,7 +21,11 @@ interface Options {
   log: Log;
 }
 
-/** A client's certificate is a grant, if the swarm can store one. Throws INVALID_FIELD, LIMIT_REACHED, CSR_INVALID. */
+/**
+ * Issues a certificate for the Docker API: for a server if `hosts` is given, else for a client. A client certificate is
+ * stored as an admin grant if the cluster's feature level supports roles. `revoke` first replaces the API's root CA.
+ * Throws INVALID_FIELD, LIMIT_REACHED, CSR_INVALID.
+ */
 export async function issueApiCertificate(
   options: Options,
   request: IssueApiCertificateRequest,
@@ -29,7 +33,7 @@ export async function issueApiCertificate(
 ): Promise<IssueApiCertificateResponse> {
   const { store, clock, random, log } = options;
   const { name, csr, days, hosts, revoke } = request;
-  if (csr.length > 0) await check(request); // a request that is refused revokes nothing
+  if (csr.length > 0) await check(request); // an invalid request must not revoke anything
   const ca = await apiRoot(options, revoke);
   if (revoke) log.warn({}, 'revoked all certificates for the Docker API');
   if (csr.length === 0) return { certificate: Buffer.alloc(0), root: ca.certificate };

@@ -1,4 +1,7 @@
-/** Notes on what a holder of `deploy` writes that it is theirs, so that nodes check its tasks (agent/task/confine.ts). */
+/**
+ * Attaches a confinement to the services and tasks that a user with the role `deploy` writes. A confinement records the
+ * rights of that user (the grant's holder), so that nodes can check the tasks against them (agent/task/confine.ts).
+ */
 import { coversStack } from '../../../lib/stack-patterns.js';
 import { listInheritedVolumes } from '../../../model/access/volume-owners.js';
 import { CONFINEMENT_LEVEL, OWNERS_LEVEL } from '../../../model/features/table.js';
@@ -14,8 +17,8 @@ import type { StoreChange, StoreView } from '../../store/types.js';
 const VOLUME = 'volume:';
 
 /**
- * It is a copy of the holder's rights, so that tasks still start after the certificate has ended. `stored`: the service
- * before the holder's change.
+ * Returns a copy of the holder's rights, so that tasks still start after the holder's certificate has expired or is
+ * revoked. `stored` is the service before the holder's change.
  */
 export function createConfinement(
   view: StoreView,

@@ -1,4 +1,7 @@
-/** Filters the lists of the roles below `admin` by the labels that they are shown (model/access/label-filter.ts). */
+/**
+ * Applies label filters to list responses for roles below `admin`. The filters run on the redacted labels, so that they
+ * cannot reveal hidden values (model/access/label-filter.ts).
+ */
 import { filterListing } from '../../../lib/listing.js';
 import type { CallsOf } from '../../../model/access/table.js';
 import type { ClusterApi } from '../../../model/cluster-api.js';
@@ -9,7 +12,7 @@ type Open = CallsOf<'view' | 'deploy'>;
 type ListCall = { [Name in Open]: 'filters' extends keyof Parameters<ClusterApi[Name]>[0] ? Name : never }[Open];
 type List<Name extends ListCall> = Awaited<ReturnType<ClusterApi[Name]>>;
 
-/** The compiler demands a row for each call with filters. The labels of nodes are not hidden. */
+/** The compiler requires a row for each call with filters. The labels of nodes are not hidden. */
 export const FILTERED: {
   readonly [Name in Exclude<ListCall, 'listNodes'>]: (list: List<Name>, fits: Fits) => List<Name>;
 } = {

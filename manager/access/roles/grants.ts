@@ -1,4 +1,7 @@
-/** Serves the users' requests for grants. manager/access/roles/ serves those who hold them. */
+/**
+ * Handles the API requests that list, create and revoke grants. A grant is the stored name, role and expiry of a
+ * credential: a client certificate, a sign-in link, or a sign-in to the web UI.
+ */
 import { X509Certificate } from 'node:crypto';
 import { DAY, millisToNanos, nanosToMillis, rfc3339, type Clock, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -27,7 +30,7 @@ interface Options {
   random: Random;
 }
 
-/** Clients that know no certificates neither see nor end them. */
+/** Older clients do not set `with_certificates`, and so neither list nor revoke certificate grants. */
 interface Selection {
   with_certificates?: boolean | undefined;
 }
@@ -81,7 +84,7 @@ export class GrantApi {
 
   async revoke(request: Selection & { ref: string }): Promise<Grant[]> {
     const revoked = resolveGrants(this.list(request), request.ref, request.with_certificates ? 'holder' : 'sign-in');
-    // A name may have more grants than one transaction holds.
+    // One transaction for each grant, since a name may have more grants than fit into one.
     for (const { id } of revoked) {
       await this.#options.store.update(({ grants }) => {
         const object = grants.get(id);

@@ -1,4 +1,7 @@
-/** Applies model/access/table.ts to the calls of holders below `admin`. */
+/**
+ * Authorizes the API calls of users whose role is below `admin` (the rules are in model/access/table.ts): checks the
+ * role and the request, restricts the call's writes, and redacts the response.
+ */
 import { withoutAddresses } from '../../../model/access/hidden-targets.js';
 import { splitFilters } from '../../../model/access/label-filter.js';
 import { checkRole } from '../../../model/access/roles.js';
@@ -16,7 +19,7 @@ interface Asked {
   name: ClusterMethod;
   holder: Holder;
   request: object;
-  /** Of a stream. */
+  /** Receives the messages of a streaming call. Undefined for a unary call. */
   sink: Sink<unknown> | undefined;
 }
 
@@ -31,7 +34,10 @@ const checks = REQUEST_CHECKS as Rows<(request: object, own: OwnStacks, view: St
 const shown = SHOWN as Rows<(value: unknown, own: OwnStacks, view: StoreView) => unknown>;
 const filtered = FILTERED as Rows<(list: unknown, fits: Fits) => unknown>;
 
-/** `serve` carries out the call on the store that it gets. Throws ACCESS_REFUSED, STACK_REFUSED, UNCONFINED. */
+/**
+ * Runs a call with the rights of the grant's holder. `serve` must use the store that it is passed, which rejects
+ * forbidden writes. Throws ACCESS_REFUSED, STACK_REFUSED, UNCONFINED.
+ */
 export async function guarded(
   { store, barrier }: Options,
   { name, holder, request, sink }: Asked,

@@ -10,7 +10,8 @@ import type { StoreView } from '../../store/types.js';
 export const isSystemPort = (port: number): boolean => port < 1024 && port !== 80 && port !== 443;
 
 /**
- * Our own ports are closed in every mode and at every address, since a task could take one while its program does not run.
+ * Whether the role `deploy` may publish the port. The swarm's own ports are forbidden in every publish mode and at
+ * every address, since a task could take such a port while the program that uses it is not running.
  */
 export function isOpenPort(view: StoreView, port: number): boolean {
   if (isSystemPort(port)) return false;
@@ -19,7 +20,7 @@ export function isOpenPort(view: StoreView, port: number): boolean {
   return !own.includes(port) && !reservedPorts(view).has(`tcp/${port}`);
 }
 
-/** A manager of an older version only says where clients reach it. */
+/** A manager of an older version reports no listeners, only the addresses at which clients reach it. */
 function portsOfOlder({ manager_status: manager, description }: Node): number[] {
   if (!manager || !description || description.listeners.length > 0) return [];
   return [description.docker_api, description.page].flatMap((at) =>

@@ -1,6 +1,7 @@
 /**
- * Keeps the role `deploy` within its stacks. The check is on what a call writes, within its transaction, so it does not
- * depend on the form of the request, and nothing can change between the check and the write.
+ * Restricts a user with the role `deploy` (a grant's holder) to the stacks that the grant names. The check is on what a
+ * call writes, within its transaction, so it does not depend on the form of the request, and nothing can change between
+ * the check and the write.
  */
 import type { CallsOf } from '../../../model/access/table.js';
 import type { ClusterApi } from '../../../model/cluster-api.js';
@@ -23,7 +24,10 @@ import type { Store, StoreChange, StoreView } from '../../store/types.js';
 import { confined } from './confined.js';
 import { OwnStacks, type Named } from './own-stacks.js';
 
-/** Returns the same store, which refuses all changes but those of the holder's stacks, and confines their services. */
+/**
+ * Wraps the store so that it rejects changes outside the holder's stacks, and attaches the holder's confinement to
+ * services and tasks.
+ */
 export function limitedTo(holder: Holder, store: Store): Store {
   return {
     view: store.view,
@@ -32,7 +36,8 @@ export function limitedTo(holder: Holder, store: Store): Store {
       store.update((view) => {
         const changes = decide(view);
         const own = new OwnStacks(view, holder);
-        // The record of a removal starts nothing. The rollback that would is checked like any other.
+        // A revision that records a stack's removal starts no tasks. A rollback to it, which would, is checked like any
+        // other write.
         const isRemoval = changes.some(
           (one) => one.kind === 'stack_revision' && one.action === 'create' && one.object.removal,
         );
@@ -46,7 +51,7 @@ export function limitedTo(holder: Holder, store: Store): Store {
 
 function checkChange(own: OwnStacks, view: StoreView, change: StoreChange): void {
   const { action, kind, object } = change;
-  if (kind === 'service_revision') return; // it is only written together with its service
+  if (kind === 'service_revision') return; // only written together with its service
   if (kind === 'variable_set') return checkOpenStack(own, object.id);
   if (kind === 'secret' && isVariableValue(object)) return checkOpenStack(own, nameOfValue(object).stack);
   if (kind === 'stack_revision') return checkRevision(own, view, object, action);
@@ -90,7 +95,7 @@ type Check<Name extends keyof ClusterApi> = ClusterApi[Name] extends (request: i
   ? (request: Request, own: OwnStacks, view: StoreView) => void
   : never;
 
-/** All that such a call does is to write. */
+/** For calls that only write: the restricted store checks their writes, so the request needs no check. */
 const byItsWrites = (): void => undefined;
 
 function ofOwnRun({ id }: { id: string }, own: OwnStacks, view: StoreView): void {
@@ -101,8 +106,9 @@ function ofOwnRun({ id }: { id: string }, own: OwnStacks, view: StoreView): void
 const asStored = (view: StoreView, input: Parameters<typeof readSpec>[0]) => withStoredIds(view, readSpec(input));
 
 /**
- * The checks of requests. Even a call that writes nothing may tell something, such as whether a secret has the data
- * that the caller has guessed. So may a refusal: that of a route says what is wrong with its certificate.
+ * The checks that run before a call. Even a call that writes nothing may leak information, such as whether a secret has
+ * the data that the caller has guessed. So may an error: that of a rejected route says what is wrong with its
+ * certificate.
  */
 export const REQUEST_CHECKS: { readonly [Name in CallsOf<'deploy'> | 'listBackups' | 'listBackupSets']: Check<Name> } =
   {
@@ -135,7 +141,7 @@ export const REQUEST_CHECKS: { readonly [Name in CallsOf<'deploy'> | 'listBackup
       for (const name of names) own.checkVolume(name);
     },
 
-    // A deploy begins with a preview, so it is refused before its first step.
+    // A deploy begins with a preview, so a forbidden deploy is rejected before its first step.
     preview: ({ specs, networks, remove_services }, own, view) => {
       const services = specs.map(makeServiceSpec).map((spec) => ofService(spec.name, () => withAllRoutes(spec)));
       for (const spec of services) own.checkService(spec);
@@ -143,7 +149,7 @@ export const REQUEST_CHECKS: { readonly [Name in CallsOf<'deploy'> | 'listBackup
       for (const name of remove_services) own.checkOwn('service', resolveService(view, name).spec);
       for (const spec of services) own.checkUntouchedByAdmin(spec);
     },
-    // It uses the logins of these services.
+    // The call uses the registry credentials of these services.
     resolveImage: ({ services }, own, view) =>
       services.flatMap((name) => view.services.byName(name) ?? []).forEach(({ spec }) => own.checkOwn('service', spec)),
 
@@ -159,8 +165,8 @@ export const REQUEST_CHECKS: { readonly [Name in CallsOf<'deploy'> | 'listBackup
     createNetwork: byItsWrites,
     removeNetwork: byItsWrites,
     setMaintenance: byItsWrites,
-    findImageVolumes: () => undefined, // it names no node, and a task of the image would show as much
-    findListeners: () => undefined, // it only names the programs that a published port would displace
+    findImageVolumes: () => undefined, // names no node, and a task of the image would reveal the same
+    findListeners: () => undefined, // only names the programs that a published port would displace
     listBackups: ({ ref }, own) => {
       if (ref === MANAGERS || ref === '') own.refuse('a list of other backups than those of one volume');
     },

@@ -1,4 +1,9 @@
-/** Decides what belongs to the stacks of one holder, and whether their services stay within them. */
+/**
+ * Authorization for the role `deploy`. A grant names the stacks that its holder may change, and further resources that
+ * an administrator has shared. This file decides which objects belong to those stacks, and whether a service stays
+ * confined to them. A "finding" is something in a specification that needs a check: a privileged option (a string), or
+ * the use of a resource.
+ */
 import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import { coversStack, isStackPattern } from '../../../lib/stack-patterns.js';
 import {
@@ -34,7 +39,7 @@ export interface Named {
   labels: Record<string, string>;
 }
 
-/** Ids are never used again, so one that is not stored will never mean anything. */
+/** Matches an object id. Ids are never reused, so an id that is not in the store will never refer to an object. */
 const ID = /^[0-9a-z]{25}$/;
 const BY_ADMIN = 'An administrator can do that, best in a stack of its own';
 
@@ -42,15 +47,21 @@ const returnsByItself = ({ update_config, canary, auto_update }: ServiceSpec): b
   update_config?.failure_action === 'rollback' || canary !== null || auto_update !== '';
 const wayBackOf = ({ name }: ServiceSpec): string => `the version of ${name} that a failed update would return to`;
 
-/** Nodes keep our own ports anyway. One may become ours after a holder has published it, who must be able to give it up. */
+/**
+ * Among ports, only system ports count: nodes protect the swarm's own ports anyway. A port may become one of those
+ * after a holder has published it, and the holder must then still be able to unpublish it.
+ */
 const givesPower = (finding: Finding): boolean =>
   typeof finding === 'string' || finding.kind !== 'port' || isSystemPort(Number(finding.name));
 
-/** Is for one moment of the store. All checks throw STACK_REFUSED, UNCONFINED or ROUTE_RESERVED. */
+/**
+ * Caches what it reads, so an instance is valid for one state of the store. All checks throw STACK_REFUSED, UNCONFINED
+ * or ROUTE_RESERVED.
+ */
 export class OwnStacks {
   readonly #view: StoreView;
   readonly #holder: Holder;
-  /** The stacks that have passed `checkUntouchedByAdmin`. */
+  /** The stacks that have passed `checkStackUnprivileged`. */
   readonly #untouched = new Set<string>();
   #reservations: RouteReservation[] | undefined;
   #known: ReadonlySet<string> | undefined;
@@ -90,13 +101,13 @@ export class OwnStacks {
     });
   }
 
-  /** For what only `admin` may do. */
+  /** Rejects an action that only `admin` may take. */
   refuse(what: string): never {
     const { name, role } = this.#holder;
     throw swarmError('ACCESS_REFUSED', { what, needed: 'admin', name, role });
   }
 
-  /** All routes of the host must be the holder's. */
+  /** Every route of the host must belong to one of the holder's stacks. */
   checkSite(host: string): void {
     const users = [...this.#view.services.byRouteHost(host)].filter((service) =>
       servedRoutes(service).some((route) => route.host === host),
@@ -113,7 +124,10 @@ export class OwnStacks {
     throw swarmError('UNCONFINED', { what: `the ${kind} ${object.name}`, why, remedy: 'Give it another name' });
   }
 
-  /** Deploys take the label for the name whose newest version this is, also the deploys of other stacks. */
+  /**
+   * Deploys, also those of other stacks, read BASE_LABEL as the name of which this object is the newest version. So the
+   * holder must own that name too.
+   */
   checkPayload(kind: string, spec: Named, before: Named | undefined): void {
     if (before) this.checkOwn(kind, spec);
     else this.checkNew(kind, spec);
@@ -128,30 +142,32 @@ export class OwnStacks {
     throw swarmError('UNCONFINED', { what: `the network ${spec.name}`, why: `it ${fault}`, remedy: BY_ADMIN });
   }
 
-  /** For a specification that the holder writes. */
+  /** Checks a service specification that the holder writes. */
   checkService(spec: ServiceSpec): void {
     const stored = this.#view.services.byName(spec.name);
     if (stored) for (const each of [stored.spec, spec]) this.checkOwn('service', each);
     else this.checkNew('service', spec);
     this.#checkConfined(spec, `the service ${spec.name}`, 'it');
-    // An administrator may have put the owner, in another of these stacks, into the network of its node.
+    // The service whose network this one shares may be in another of the holder's stacks, and an administrator may have
+    // put it into the host network.
     const owner = this.#view.services.byName(spec.task_template.network_owner);
     if (owner) this.checkUntouchedByAdmin(owner.spec);
     this.#checkHosts(spec.routes, stored?.spec.routes ?? [], `the service ${spec.name}`);
-    // While no version has run well, a failed update returns to the one before the present one.
+    // While no version has been stable, a failed update rolls back to the previous specification.
     if (stored?.previous_spec && returnsByItself(spec) && !lastGood(this.#view.serviceRevisions.byService(stored.id)))
       this.#checkConfined(stored.previous_spec, wayBackOf(spec), 'it');
   }
 
-  /** A failed update may go back by itself, to a version whose host another stack serves by now. */
+  /** A failed update may roll back automatically, to a version with a route whose host another stack now serves. */
   checkWayBack({ spec, previous_spec: previous }: Service): void {
     if (!previous || !returnsByItself(spec)) return;
     this.#checkHosts(previous.routes, this.#view.services.byName(spec.name)?.spec.routes ?? [], wayBackOf(spec));
   }
 
   /**
-   * A route could take the requests of another stack: by a longer path, or by a name below its wildcard. It could also
-   * replace its certificate. What an administrator has set up stays possible.
+   * A route could take over the requests of another stack, by a longer path or by a name below that stack's wildcard.
+   * It could also replace that stack's certificate. Routes that are already stored stay allowed, since an administrator
+   * may have set them up.
    */
   #checkHosts(routes: readonly Route[], stored: readonly Route[], what: string): void {
     const claimOf = (route: Route): string => `${routeKey(route)} ${route.tls} ${secretBase(route)}`;
@@ -169,7 +185,10 @@ export class OwnStacks {
     }
   }
 
-  /** The store reserves only the same paths. A longer one would take requests after the undo. */
+  /**
+   * Routes are reserved while their removal can be undone. The store only rejects the same path, but a longer path
+   * would also take requests after the undo.
+   */
   #checkUnreserved(route: Route): void {
     const all = (this.#reservations ??= listReservations(this.#view.stackRevisions));
     const isOwn = (each: Route): boolean =>
@@ -179,7 +198,7 @@ export class OwnStacks {
     if (reserved && !isOwn(route)) throw refuseReserved(reserved, route.host);
   }
 
-  /** Returns a host of another stack that has a name in common with this one. */
+  /** Returns a host of another stack that overlaps with `host`, which may be a wildcard. */
   #foreignHost(host: string): string | undefined {
     const { services } = this.#view;
     const near = isWildcard(host)
@@ -192,8 +211,9 @@ export class OwnStacks {
   }
 
   /**
-   * An administrator may have given a service of these stacks more rights. Its images, volumes and neighbours are in
-   * the holder's hands, so the whole stack is closed then. That includes the versions that an update may return to.
+   * An administrator may have given a service in one of the holder's stacks more rights. The holder controls that
+   * service's images, volumes and neighbouring services, so the whole stack is then closed to the holder. The versions
+   * that an update may roll back to count too.
    */
   checkUntouchedByAdmin(object: Named): void {
     const stack = object.labels[STACK_LABEL] ?? this.#stackByName(object.name) ?? '';
@@ -226,7 +246,7 @@ export class OwnStacks {
       if (other !== undefined && isEscapedName(other) && this.#holder.stacks.some(isStackPattern))
         throw this.#foreign(`the image ${image}. With a pattern, --build needs a name in lower case, such as pr-12`);
       const what = `the image ${image}. It may send images only with "stack deploy --build"`;
-      // The names of the managers' own images have a dot where others have their stack.
+      // The names of the managers' own images have a dot where other images have their stack name.
       throw this.#foreign(other === undefined || other.includes('.') ? what : `the stack ${other}`);
     }
     this.checkUntouchedByAdmin({ name: '', labels: { [STACK_LABEL]: stack } });
@@ -249,7 +269,10 @@ export class OwnStacks {
     }
   }
 
-  /** Goes by the records and not by the slots, since the number of replicas is not validated yet. */
+  /**
+   * Expands a per-slot volume name from the stored volume records, not from the slots, since the number of replicas is
+   * not validated yet.
+   */
   #listRecordedNames({ name: prefix, source = '', isPrefix }: Use, spec: ServiceSpec): string[] {
     if (!isPrefix) return [prefix];
     const isOfSlot = (name: string): boolean =>
@@ -259,15 +282,21 @@ export class OwnStacks {
     );
   }
 
-  /** It closes no stack: nodes reject such a task, and the holder must be able to mend its file. */
+  /**
+   * Returns the stack that created the volume, unless the holder has that stack. Such a volume does not close the stack
+   * that uses it: nodes reject the task, and the holder must be able to fix the stack file.
+   */
   #findForeignCreator(volume: string): string | undefined {
-    // Data that a restore or a move has set aside has a name of its own.
+    // A copy that a restore or a move has set aside has its own name.
     return [...this.#view.volumes.values()]
       .filter(({ name, copies }) => name === volume || copies.some((copy) => copy.name === volume))
       .find(({ creator }) => creator !== '' && !this.has(creator))?.creator;
   }
 
-  /** A stack with a longer name, which has come later, takes no volume away. */
+  /**
+   * Whether one of the holder's stacks created the volume. The volume stays theirs when a stack with a longer matching
+   * name appears later.
+   */
   #hasCreated(volume: string): boolean {
     const records = [...this.#view.volumes.byName(volume)];
     return records.length > 0 && records.every(({ creator }) => isNamedAfter(volume, creator) && this.has(creator));
@@ -278,7 +307,10 @@ export class OwnStacks {
     if (finding !== undefined) throw swarmError('UNCONFINED', { what, ...this.#inWords(finding, subject) });
   }
 
-  /** Only a task's node knows what its volumes really are. */
+  /**
+   * Checks the volumes with a driver that the task's status reports, since only the task's node knows what its volumes
+   * really are.
+   */
   #checkVolumes({ status, node_id }: Task, what: string, subject: string): void {
     const volume = status.driver_volumes.find((name) => !this.#isShared('volume', name));
     if (volume !== undefined) throw swarmError('UNCONFINED', { what, ...withDriver(subject, volume, node_id) });
@@ -310,7 +342,8 @@ export class OwnStacks {
     if (kind === 'volume' && this.#hasCreated(name)) return true;
     const [stored, named] = [this.#stored(use), this.#stored({ kind, name })];
     if (kind === 'network' && !stored && ID.test(name)) return true;
-    // An id and a name that disagree must both be allowed. A secret that waits for its removal has lost its name.
+    // If the id and the name refer to different objects, both must be allowed. A secret that waits for its removal has
+    // lost its name.
     const bare = { name, labels: {} };
     return [{ name: stored?.name || name, labels: stored?.labels ?? {} }, named ?? bare].every(
       (object) => this.owns(object) || (!use.isChanged && this.#isShared(kind, object.name)),
@@ -348,11 +381,14 @@ export class OwnStacks {
     );
   }
 
-  /** For what has no label yet. "shop_test_db" is a name of the stack "shop", unless there is a stack "shop_test". */
+  /**
+   * For objects without a stack label. "shop_test_db" is a name of the stack "shop", unless there is a stack
+   * "shop_test".
+   */
   #stackByName(name: string): string | undefined {
     for (let end = name.lastIndexOf('_'); end > 0; end = name.lastIndexOf('_', end - 1))
       if (this.#knownStacks.has(name.slice(0, end))) return name.slice(0, end);
-    // A stack that only a pattern names is unknown before its first deploy, and after its removal.
+    // A stack that the grant matches only by a pattern is unknown before its first deploy, and after its removal.
     const first = /^[^_]+(?=_)/.exec(name)?.[0];
     return this.has(first) ? first : undefined;
   }
@@ -380,8 +416,9 @@ interface Owner {
 }
 
 /**
- * Whether the owner's stacks use the target, or have used it. Only an administrator can have begun that, by a deploy or
- * by --share. Earlier versions and volumes count, so that a rollback works, and so does a deploy after "stack rm".
+ * Whether the owner's stacks use the backup target, or have used it. Only an administrator can have allowed the first
+ * use, by a deploy or by --share. Earlier versions and volumes count, so that a rollback works, and so does a deploy
+ * after "stack rm".
  */
 function hasTarget(view: StoreView, owner: Owner, target: string): boolean {
   const isTo = ({ backup }: VolumePolicy): boolean => backup?.target === target;

@@ -1,4 +1,7 @@
-/** Certificates with which a manager serves the page. It signs them from its own copy, so that it needs no majority. */
+/**
+ * Issues the TLS certificates with which a manager serves the web UI. The manager signs with the root in its local
+ * store, so it needs no quorum.
+ */
 import { DAY, type Clock, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import type { Random } from '../../../lib/random.js';
@@ -27,7 +30,9 @@ export class PageCertificates {
     this.#options = options;
   }
 
-  /** Changes when the root is rotated. Undefined: this manager has no state yet. */
+  /**
+   * The signing root and its chain, which change when the root is rotated. Undefined if this manager has no state yet.
+   */
   get issuer(): string | undefined {
     const cluster = this.#options.store.view.cluster();
     const signer = cluster && signerOf(cluster);
@@ -50,7 +55,10 @@ export class PageCertificates {
   }
 }
 
-/** Returns a certificate that nobody trusts. With it, a host without a manager can still say why it has no page. */
+/**
+ * Returns a certificate that nobody trusts. With it, a host without a manager can still tell a browser why it has no
+ * web UI.
+ */
 export async function standInCertificate(hosts: readonly string[], options: Surroundings): Promise<KeyPair> {
   const root = await createRoot('swarm-ts', options.clock.now(), options.random, 'no manager runs on this host');
   return signed(root, hosts, options);

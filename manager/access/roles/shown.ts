@@ -1,4 +1,7 @@
-/** What the roles below `admin` see of each answer. The compiler demands a row for each call that they may make. */
+/**
+ * Redacts API responses for the roles below `admin`: hides sensitive values of objects outside the caller's own stacks.
+ * The compiler requires a row for each call that these roles may make.
+ */
 import { mapListing } from '../../../lib/listing.js';
 import { historyHider } from '../../../model/access/hidden-history.js';
 import { withoutAddresses } from '../../../model/access/hidden-targets.js';
@@ -34,7 +37,7 @@ export const SHOWN: { readonly [Name in CallsOf<'view' | 'deploy'>]: Row<AnswerO
   getCluster: (cluster) => ({
     ...cluster,
     root_ca: { ...cluster.root_ca, worker_join_token: '', manager_join_token: '' },
-    spec: { ...cluster.spec, external_cas: [], acme: null }, // an address may have a password in it
+    spec: { ...cluster.spec, external_cas: [], acme: null }, // their URLs may contain passwords
   }),
   listNodes: asItIs,
   getNode: asItIs,
@@ -103,7 +106,7 @@ export const SHOWN: { readonly [Name in CallsOf<'view' | 'deploy'>]: Row<AnswerO
   findListeners: asItIs,
   countDisruptions: asItIs,
 
-  listRoutes: asItIs, // every role sees all services, and a route has no value that could be a password
+  listRoutes: asItIs, // all roles see all services, and no value of a route could be a password
   setMaintenance: asItIs,
   getDnsZone: asItIs,
   listDnsZones: asItIs,

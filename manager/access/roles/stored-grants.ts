@@ -1,6 +1,7 @@
 /**
- * Finds grants by their credentials. A manager accepts one from its own copy, so that it can be used when it is needed
- * most: without a majority.
+ * Authenticates a credential (a client certificate, a sign-in link or a sign-in) by finding its grant: the stored
+ * record of its hash, role and expiry. A manager accepts a credential from its local store, so that users keep access
+ * when they need it most: without a quorum.
  */
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -12,7 +13,9 @@ import type { Grant } from '../../../proto/types.js';
 import type { Store } from '../../store/types.js';
 import { OwnStacks } from './own-stacks.js';
 
-/** A timer does not notice when the host's clock is set, or the host has been suspended. */
+/**
+ * Expiry is rechecked this often, since a timer does not notice when the host's clock is set or the host is suspended.
+ */
 const LOOK_EVERY: Millis = 60_000;
 
 export interface GrantOptions {
@@ -31,7 +34,7 @@ export class StoredGrants implements Holders {
     this.#options = options;
   }
 
-  /** Returns a valid grant of this manager's copy, as it is now. */
+  /** Returns the credential's grant from the local store, if it is valid now. Does not catch up with the leader. */
   get(credential: Grant['credential'], value: string | Uint8Array): Grant | undefined {
     const { store, clock } = this.#options;
     const hash = hashOf(value);
@@ -39,7 +42,10 @@ export class StoredGrants implements Holders {
     return grant && timeLeft(store.view, grant, clock.now()) > 0 ? grant : undefined;
   }
 
-  /** Denies a credential only with a current copy. Without a majority, an unknown one gets the error that says so. */
+  /**
+   * Returns the holder of the credential's grant. Catches up with the leader before it denies a credential. Without a
+   * quorum, an unknown credential therefore gets the error that says so.
+   */
   async find(credential: Grant['credential'], value: string | Uint8Array): Promise<Holder | undefined> {
     if (!this.get(credential, value)) await this.catchUp();
     const grant = this.get(credential, value);
@@ -83,7 +89,10 @@ export class StoredGrants implements Holders {
     new OwnStacks(this.#options.store.view, holder).checkImageName(image);
   }
 
-  /** Anybody can cause this. So one barrier runs at a time, and all who have come meanwhile share the next. */
+  /**
+   * Waits until the local store has everything that is committed. Unauthenticated callers can trigger this, so only one
+   * barrier runs at a time, and all callers that arrive meanwhile share the next one.
+   */
   catchUp(): Promise<void> {
     if (this.#next) return this.#next;
     const next = this.#running.then(() => {

@@ -1,4 +1,7 @@
-/** The sign-ins of the whole swarm, which are grants in the store. */
+/**
+ * Sign-ins to the web UI that are valid on every manager, since they are grants in the store. Redeeming a one-time link
+ * turns the link's grant into a sign-in with a new token.
+ */
 import { nanosToMillis, rfc3339, type Cancel } from '../../../lib/clock.js';
 import type { Random } from '../../../lib/random.js';
 import { hashOf } from '../../../model/access/grants.js';
@@ -20,7 +23,10 @@ export class StoredSignIns implements SignIns {
     this.#grants = new StoredGrants(options);
   }
 
-  /** Of two managers that redeem a link at once, the store refuses the second, which then finds no link. */
+  /**
+   * Returns the token of the new sign-in. If two managers redeem a link at once, the store rejects the second write,
+   * whose retry then finds no link.
+   */
   async redeem(linkToken: string): Promise<string> {
     const { store, clock, random } = this.#options;
     await this.#grants.catchUp();

@@ -1,4 +1,4 @@
-/** Lets operations outlast the time in which the nodes of a lost manager have no session. */
+/** Lets calls to nodes survive the time in which the nodes of a lost manager have no session. */
 import { sleep, type Clock, type Millis } from '../../../lib/clock.js';
 import { hasCode } from '../../../lib/errors.js';
 import type { StoreView } from '../../store/types.js';
@@ -14,8 +14,9 @@ interface Options {
 const RETRY_AFTER: Millis = 1_000;
 
 /**
- * Retries calls that could not open a tunnel. Nodes notice a lost manager by their heartbeats, and with a long period,
- * that takes longer than a tunnel waits. An upload can be read only once, so its call is not retried.
+ * Retries calls that could not open a tunnel. Nodes notice a lost manager by their heartbeats, and with a long
+ * heartbeat period, that takes longer than the timeout for opening a tunnel. An upload can be read only once, so its
+ * call is not retried.
  */
 export function awaitingNodes(callNode: CallNode, { view, clock, patience }: Options): CallNode {
   return async (nodeId, name, request, options) => {

@@ -1,4 +1,8 @@
-/** Makes the calls of model/volume/calls/ through tunnels. */
+/**
+ * The manager's client for the calls that nodes serve (model/volume/calls/). Each call is an HTTP request through a
+ * tunnel, a connection that the node opens to this manager on request. The response consists of JSON lines, each of
+ * which may be followed by the bytes of a download.
+ */
 import { Readable } from 'node:stream';
 import { EngineFailure } from '../../../engine/client.js';
 import type { Cancel, Clock } from '../../../lib/clock.js';
@@ -23,7 +27,7 @@ export interface CallOptions {
   signal: AbortSignal;
   onProgress?: (progress: CallProgress) => void;
   upload?: AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
-  /** Gets the bytes that the node sends. The node waits while it does. */
+  /** Receives the bytes that the node sends. The node is not read until the returned promise resolves. */
   download?: (piece: Buffer) => Promise<void>;
 }
 
@@ -95,7 +99,7 @@ async function* bodyOf(request: object, upload: Required<CallOptions>['upload'])
   yield* upload;
 }
 
-/** Yields the lines of an answer, and the pieces of its download. */
+/** Yields the JSON lines of a response, and the chunks of its download. */
 async function* partsOf(answer: AsyncIterable<Buffer>): AsyncGenerator<CallLine | Buffer> {
   let line = Buffer.alloc(0);
   let due = 0;

@@ -4,10 +4,13 @@ import { throughTunnel } from '../../../engine/dialing-agent.js';
 import { VersionChoice } from '../../../engine/version-choice.js';
 import { swarmError } from '../../../lib/errors.js';
 
-/** Returns a node's engine, as far as its agent allows managers to use it. `close` ends the connection. */
+/**
+ * Returns a client for a node's Docker Engine, through a tunnel to its agent. The agent decides which requests managers
+ * may make. `close` ends the connection.
+ */
 export function nodeEngine(dial: () => Promise<Duplex>): { engine: EngineClient; close: () => void } {
   let isClosed = false;
-  // A ping may still wait for its tunnel when the work is over.
+  // A ping may still be waiting for its tunnel when the client is closed.
   const whileOpen = (stream: Duplex): Duplex => {
     if (!isClosed) return stream;
     stream.destroy();
@@ -22,6 +25,9 @@ export function nodeEngine(dial: () => Promise<Duplex>): { engine: EngineClient;
   return { engine, close };
 }
 
-/** Agents of all versions refuse this request at once, without a line in their log or a request to their engine. */
+/**
+ * Makes a round trip to the node. Agents of all versions refuse this request at once, without logging it or passing it
+ * to their engine.
+ */
 export const pingNode = (engine: EngineClient, signal: AbortSignal): Promise<unknown> =>
   engine.ask('OPTIONS', '/_ping', { signal });

@@ -1,7 +1,8 @@
 /**
- * Lets bulk data yield to raft and heartbeats. TCP sends until the queue before the narrowest link is full, and all
- * other packets of this manager then wait in that queue. So the data goes in windows, each followed by a ping on a second
- * connection, and the window shrinks when pings are late, as in LEDBAT (RFC 6817). A busy process delays them too.
+ * Paces bulk transfers so that they do not delay raft messages and heartbeats. TCP sends until the queue before the
+ * narrowest link is full, and all other packets of this manager then wait in that queue. So the data goes in windows,
+ * each followed by a ping on a second connection, and the window shrinks when pings are late, as in LEDBAT (RFC 6817).
+ * A busy process delays the pings too.
  */
 import { sleep, type Clock, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -12,15 +13,15 @@ export type Ping = () => Promise<unknown>;
 
 const BETWEEN_PARTS: Millis = 25;
 
-/** `took`: the time of the last window. `idle`: that of a ping on an idle link. */
+/** `windowDuration`: how long the last window took. `idleRoundTrip`: how long a ping takes on an idle link. */
 function nextWindow(bytes: number, took: Millis, idle: Millis): number {
   const factor = Math.min(Math.max((idle + limits.bulk_delay_ms) / Math.max(took, 1), 0.25), 2);
-  // A change shows only in the ping after the next, so a whole step would overshoot.
+  // A change only affects the ping after the next, so applying the whole factor would overshoot.
   const next = Math.round(bytes * Math.sqrt(factor));
   return Math.min(Math.max(next, limits.bulk_window_bytes_min), limits.bulk_window_bytes_max);
 }
 
-/** All copies of a manager share one. */
+/** All transfers of a manager share one pacer. */
 export class Pacer {
   readonly #clock: Clock;
   #pause: Promise<unknown> | undefined;
@@ -29,7 +30,9 @@ export class Pacer {
     this.#clock = clock;
   }
 
-  /** Yields the same bytes. Those that fit into the smallest window cost no ping. */
+  /**
+   * Yields the bytes of `data` at the rate that the link allows. Data that fits into the smallest window needs no ping.
+   */
   async *paced(data: AsyncIterable<Uint8Array> | Iterable<Uint8Array>, ping: Ping): AsyncGenerator<Uint8Array> {
     const windows = this.#windows(ping);
     let room = 0;
@@ -43,7 +46,7 @@ export class Pacer {
       }
   }
 
-  /** Yields the size of each window when it may be sent. Two are on their way, so that the link is never idle. */
+  /** Yields the size of each window when it may be sent. Two windows are in flight, so that the link is never idle. */
   async *#windows(ping: Ping): AsyncGenerator<number, never> {
     let bytes: number = limits.bulk_window_bytes_min;
     yield bytes;
@@ -59,10 +62,13 @@ export class Pacer {
       // The time of the writes counts too, or the window would grow without bounds behind a slow reader.
       bytes = nextWindow(bytes, this.#clock.monotonic() - began, idle);
     }
-    for (;;) yield Infinity; // without pings, the copy succeeds or fails by its own connection
+    for (;;) yield Infinity; // pings fail: send without pacing
   }
 
-  /** The window for a far node is large, and would fill the queue if it left at once. */
+  /**
+   * Splits a window over the round trip. The window for a distant node is large, and would fill the queue if it were
+   * sent at once.
+   */
   async *#spread(bytes: number, roundTrip: Millis): AsyncGenerator<number> {
     const parts = 1 + Math.floor(roundTrip / BETWEEN_PARTS);
     for (let part = 0; part < parts; part++) {
@@ -71,9 +77,12 @@ export class Pacer {
     }
   }
 
-  /** The other copies pause meanwhile. Otherwise each new one would take their queue for distance, and add its own. */
+  /**
+   * The other transfers pause during the measurement. Otherwise each new transfer would mistake their queueing delay
+   * for network latency, and add its own.
+   */
   async #idleRoundTrip(ping: Ping): Promise<Millis | undefined> {
-    if ((await this.#roundTrip(ping)) === undefined) return undefined; // the first one opens the connection
+    if ((await this.#roundTrip(ping)) === undefined) return undefined; // the first ping opens the connection
     const measured = this.#roundTrip(ping).then(() => this.#roundTrip(ping));
     this.#pause = resolvesWithin(this.#clock, limits.bulk_pause_ms_max, measured);
     return measured;

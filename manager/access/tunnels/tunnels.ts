@@ -1,9 +1,11 @@
 /**
- * Connections from this manager to nodes.
+ * Opens tunnels: connections between this manager and a node's agent. Nodes have no open port, so the manager sends a
+ * request over the agent's session, and the agent then connects to the manager.
  *
- * Owns: the connections, and the requests that no agent has answered yet. Watches: nodes that go down. Writes: requests
- * to agents, over its own sessions or through the leader, which knows all. Never: reads what goes through a connection, or sends
- * it through another manager, so a leader that fails interrupts none of them.
+ * Owns: the connections, and the requests that no agent has answered yet.
+ * Watches: nodes that go down.
+ * Writes: requests to agents, over this manager's own sessions or through the leader, which knows all sessions.
+ * Never: reads a tunnel's data, or sends it through another manager, so a leader that fails interrupts no tunnel.
  */
 import type { Duplex } from 'node:stream';
 import { sleep, type Cancel, type Clock, type Millis } from '../../../lib/clock.js';
@@ -32,7 +34,7 @@ interface Options {
   leaderAddr: () => string | undefined;
   /** Rejects with the reason if there is no leader. */
   barrier: () => Promise<void>;
-  /** Reaches the agents of this manager, and all if it leads. */
+  /** Reaches the agents that have a session with this manager. On the leader, it reaches all agents. */
   agents: { sendTo(nodeId: string, message: ManagerMessageInput): boolean };
 }
 
@@ -41,10 +43,13 @@ interface Awaited {
   opened: (stream: Duplex) => void;
 }
 
-/** An election and an agent's return take about a second, or several on a busy host. */
+/** An election and an agent's reconnect take about a second, or several on a busy host. */
 const OPEN_WITHIN: Millis = 15_000;
 const ASK_AGAIN: Millis = 100;
-/** An agent calls at once. If it does not, the request may have been lost with the agent's session. */
+/**
+ * An agent connects as soon as it gets the request. If it does not, the request may have been lost with the agent's
+ * session.
+ */
 const SEND_AGAIN: Millis = 2_000;
 const ANSWER_MS: Millis = 3_000;
 
@@ -74,7 +79,7 @@ export class Tunnels {
     }),
   };
 
-  /** Accepts a connection that an agent has opened. Closes it if no request with this id is open. */
+  /** Accepts a connection that an agent has opened. Closes it if no request with this id is pending. */
   opened(nodeId: string, id: string, stream: Duplex): void {
     const awaited = this.#awaited.get(id);
     if (awaited?.nodeId !== nodeId) return void stream.destroy();
@@ -124,7 +129,7 @@ export class Tunnels {
   }
 
   /**
-   * Repeats the request until the agent has called. Retries soon while there is no leader, or while the node has no
+   * Repeats the request until the agent has connected. Retries soon while there is no leader, or while the node has no
    * session.
    */
   async #ask(request: TunnelRequest, signal: AbortSignal, note: (error: SwarmError) => void): Promise<void> {
@@ -168,7 +173,7 @@ export class Tunnels {
   #away(nodeId: string, why: string): SwarmError {
     return swarmError('NODE_AWAY', { node: this.#nameOf(nodeId), why });
   }
-  /** The node's host may be up. Then the message shows what is not. */
+  /** Includes the node's status message, which says what is wrong if the node's host is up. */
   #isDown(nodeId: string): SwarmError {
     const node = this.#options.store.view.nodes.get(nodeId);
     if (!node) return this.#away(nodeId, 'it was removed from the swarm');

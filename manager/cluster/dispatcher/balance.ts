@@ -1,6 +1,7 @@
 /**
- * Spreads the sessions over the managers. Agents stay with the manager by which they joined, and none comes back to one
- * that was away. So the leader sends some of them from the manager with most sessions to the one with fewest.
+ * Spreads the agents' sessions over the managers. Agents stay with the manager through which they joined, and do not
+ * return to a manager that was down. So the leader moves some agents from the manager with the most sessions to the one
+ * with the fewest.
  */
 import type { Clock, Millis } from '../../../lib/clock.js';
 import { isReader } from '../../../model/node/readers.js';
@@ -16,9 +17,12 @@ const DIFFERENCE_MIN = 20;
 const SHARE_MIN = 0.2;
 const MOVES_AT_ONCE = 50;
 const PAUSE: Millis = 1_000;
-/** A link that has lasted this long is not that of a manager which fails to follow the leader (uplink.ts). */
+/**
+ * Only managers whose link to the leader has lasted this long take part. A manager that fails to follow the leader
+ * loses its link sooner (uplink.ts).
+ */
 const STEADY: Millis = 5_000;
-/** A node that cannot reach the other manager comes back. */
+/** A node is not moved again within this time, since a node that cannot reach the other manager comes back. */
 const SAME_NODE_AFTER: Millis = 600_000;
 
 export interface Move {
@@ -60,7 +64,10 @@ export class Balance {
     return sessions.map((session) => ({ session, to }));
   }
 
-  /** A reader's calls end with its session. An agent without tunnels needs the leader. */
+  /**
+   * A worker that may read the cluster (a reader) is not moved, since its calls end with its session. An agent without
+   * support for tunnels must stay with the leader.
+   */
   #mayMove(nodeId: string): boolean {
     const node = this.#view.nodes.get(nodeId);
     return node?.description?.tunnels === true && !node.manager_status && !isReader(node) && !this.#movedAt.has(nodeId);

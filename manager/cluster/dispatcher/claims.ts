@@ -1,4 +1,7 @@
-/** Compares what a node says with what is stored. Its values are valid (sessions/agent-check.ts). Pure. */
+/**
+ * Checks what a node reports about itself against the store. The form of the values is already validated
+ * (sessions/agent-check.ts). Pure.
+ */
 import { isLoopback, isOfHost } from '../../../model/network/reach.js';
 import type { Fault } from '../../../proto/check.js';
 import type { AgentMessage } from '../../../proto/gen/swarm/v1/AgentMessage.js';
@@ -6,7 +9,7 @@ import type { Node } from '../../../proto/types.js';
 import { attachedFault } from '../../rules/networks/attached.js';
 import type { StoreView } from '../../store/types.js';
 
-/** The sender of a message, and what is known about the node. */
+/** The node that sent a message, and the state to check the message against. */
 export interface Speaker {
   node: Node;
   /**
@@ -32,8 +35,8 @@ export function claimFault(said: AgentMessage, speaker: Speaker): Fault | undefi
 }
 
 /**
- * Whether the key belongs to another node. A node that announces it would receive that node's packets. It could not
- * read them, but they would be lost. A host that joins again may still have the key of its earlier node.
+ * Whether the WireGuard key belongs to another node. A node that announces it would receive that node's packets. It
+ * could not read them, but they would be lost. A host that joins again may still have the key of its earlier node.
  */
 function isOfAnother(key: string, addr: string, { node, view }: Speaker): boolean {
   for (const { id, status, description } of view.nodes.values()) {

@@ -2,37 +2,41 @@
  * Detects two machines that run as one node because a state directory was copied, for example by cloning a virtual
  * machine. The session of each ends the other's, and both run every task.
  *
- * A daemon gives each of its starts a name. A node that restarts, moves or loses its connection never returns under an
- * earlier name, and one that was restored from a snapshot does so once. Two machines take turns, which is the proof.
- * The one that came later is refused as long as the other may be present. Kept only in this leader's memory: a refused
- * machine itself reports that it was refused.
+ * A daemon picks a new incarnation id (`start`) each time it starts. A node that restarts, moves or loses its
+ * connection never returns with an earlier id, and a node that was restored from a snapshot does so once. Two machines
+ * alternate repeatedly, which proves the clone. The machine that came later is refused as long as the other (the
+ * original) may still exist. The state is only in this leader's memory: a refused machine itself tells the next leader
+ * that it was refused.
  */
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import type { Arrival } from '../sessions/sessions.js';
 
-/** This many returns within this time are no coincidence: agents that lose their session are back within 5 s. */
+/**
+ * This many returns of an earlier incarnation within this time are no coincidence: agents that lose their session are
+ * back within 5 s.
+ */
 const TURNS = 3;
 const TURNS_WITHIN: Millis = 120_000;
-/** When the other machine has been away for this long, the refused one may be all that is left of the node. */
+/** When the original has had no session for this long, the refused machine may be all that is left of the node. */
 const MISSED_AFTER: Millis = 600_000;
-/** A copy that has not tried to connect for this long is gone. */
+/** A clone that has not tried to connect for this long is gone. */
 const QUIET_AFTER: Millis = 60_000;
-/** Starts that are remembered per node. */
+/** The number of incarnations that are remembered per node. */
 const STARTS_MAX = 8;
 
 export interface ClonesOptions {
   clock: Clock;
-  /** Called with the address of a copy that was just refused, or with undefined when the copy has stopped trying. */
+  /** Called with the address of a clone that was just refused, or with undefined when the clone has stopped trying. */
   onCopy: (nodeId: string, addr: string | undefined) => void;
 }
 
 interface Known {
-  /** Addresses by start, in the order in which the starts first connected. */
+  /** Addresses by incarnation id, in the order in which the incarnations first connected. */
   starts: Map<string, string>;
-  /** The start that has the session, or had it last. "" if this leader knows none. */
+  /** The incarnation that has the session, or had it last. "" if this leader knows none. */
   current: string;
-  /** When that session ended. */
+  /** When the session of `current` ended. Undefined while it lasts. */
   leftAt: Millis | undefined;
   returns: Millis[];
   refused: Set<string>;
@@ -48,13 +52,13 @@ export class Clones {
     this.#options = options;
   }
 
-  /** This manager begins to lead, and has seen no node yet. */
+  /** Forgets all nodes. Called when this manager begins to lead. */
   begin(): void {
     for (const nodeId of [...this.#known.keys(), ...this.#copies.keys()]) this.forget(nodeId);
     this.#begunAt = this.#now;
   }
   /**
-   * Called when a node requests a session. Throws NODE_COPIED if it is a copy. `lastAddr`: last known address of the
+   * Called when a node requests a session. Throws NODE_COPIED if it is a clone. `lastAddr`: last known address of the
    * node.
    */
   checkAdmission({ id, addr, start, isCopy = false }: Arrival, lastAddr: string): void {
@@ -76,7 +80,6 @@ export class Clones {
     if (known.starts.size > STARTS_MAX && oldest !== undefined) known.starts.delete(oldest);
     known.current = start;
   }
-  /** The node has a session. */
   sessionStarted(nodeId: string): void {
     const known = this.#known.get(nodeId);
     if (known) known.leftAt = undefined;
@@ -100,7 +103,10 @@ export class Clones {
   #isMissed({ leftAt }: Known): boolean {
     return leftAt !== undefined && this.#now - leftAt > MISSED_AFTER;
   }
-  /** Counts one more return. Returns whether that proves two machines. */
+  /**
+   * Records that an earlier incarnation has returned. Returns whether the recent returns prove that there are two
+   * machines.
+   */
   #haveTakenTurns(known: Known): boolean {
     const now = this.#now;
     known.returns = [...known.returns.filter((at) => now - at < TURNS_WITHIN), now];

@@ -1,11 +1,13 @@
 /**
- * The dispatcher: what the leader decides and stores about the agents, whichever manager has their sessions.
+ * The dispatcher: the leader's loop that decides and stores the state of all agents, whichever manager has their
+ * sessions. Each manager relays its sessions to the dispatcher over one stream, its link.
+ *
  * Owns: state, message, addr and description of nodes; the status of tasks from `assigned` on, except for the
- * orchestrator's mark on tasks that remain on a node that is down.
+ * orchestrator's flag on tasks that remain on a node that is down.
  * Watches: the links of the managers; removed nodes and managers in every commit.
- * Writes: node status and description when they change; task status as agents report it, only forwards.
- * Never: decides what should run or where; changes specs or desired states; creates or removes objects; admits a session
- * before a majority has confirmed that this manager leads.
+ * Writes: node status and description when they change; task status as agents report it, never to an earlier state.
+ * Never: decides what should run or where; changes specs or desired states; creates or removes objects; admits a
+ * session before a majority has confirmed that this manager leads.
  */
 import type { FromLeader } from '../../../proto/gen/swarm/v1/FromLeader.js';
 import type { ManagerMessageInput } from '../../../proto/gen/swarm/v1/ManagerMessage.js';
@@ -19,7 +21,7 @@ import { Term, type RelayCaller, type TermOptions } from './term.js';
 export interface DispatcherOptions extends TermOptions {
   /** Returns host:port of the leader. Undefined if there is none, or if it is this manager. */
   leaderAddr: () => string | undefined;
-  /** Called when it begins to take links. */
+  /** Called when the dispatcher begins to accept links. */
   onStart: () => void;
 }
 
@@ -46,21 +48,25 @@ export class Dispatcher implements LeaderLoop {
     return this.#term !== undefined;
   }
 
-  /** Takes a manager's link, or closes it with RAFT_NOT_LEADER or ROLE_REFUSED. */
+  /** Accepts a manager's link, or closes it with RAFT_NOT_LEADER or ROLE_REFUSED. */
   accept(caller: RelayCaller, link: Link<FromLeader>): LinkEvents<ToLeader> {
     const events = this.#term?.accept(caller, link);
     if (!this.#term) link.close(notLeader(this.#options.leaderAddr()));
     return events ?? { onMessage: () => undefined, onEnd: () => undefined };
   }
-  /** How many sessions all managers have, and how many this one has admitted as the leader. */
+  /** How many sessions all managers have, and how many this manager has admitted as the leader. */
   get sessions(): { open: number; opened: number } {
     return { open: this.#term?.sessions ?? 0, opened: this.#sessionsOpened };
   }
-  /** Sends a message through the manager that has the node's session. Returns false if this one knows none. */
+  /**
+   * Sends a message through the manager that has the node's session. Returns false if no session of the node is known.
+   */
   sendTo(nodeId: string, message: ManagerMessageInput): boolean {
     return this.#term?.sendTo(nodeId, message) ?? false;
   }
-  /** Asks all nodes about their networks. Throws RAFT_NOT_LEADER if this manager does not lead. */
+  /**
+   * Returns the object that queries nodes about their networks. Throws RAFT_NOT_LEADER if this manager does not lead.
+   */
   get checks(): NetworkChecks {
     if (!this.#term) throw notLeader(this.#options.leaderAddr());
     return this.#term.checks;

@@ -1,11 +1,12 @@
 /**
- * Limits the rate at which nodes are marked down. The more nodes are silent at once, the more likely the fault is with
- * the managers or their network. Replacing their tasks would then start them twice, and add to the load.
+ * Limits the rate at which nodes are evicted (marked down, so that their tasks are replaced). The more nodes are silent
+ * at once, the more likely the fault is with the managers or their network. Replacing their tasks would then start them
+ * twice, and add to the load.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { isMostSilent } from '../../../model/node/suspicion.js';
 
-/** Of the nodes that are not down. */
+/** Counts only nodes that are not down. */
 export interface SilenceCounts {
   nodes: number;
   silent: number;
@@ -13,11 +14,14 @@ export interface SilenceCounts {
 
 export interface EvictionRequest extends SilenceCounts {
   isHostUp: boolean;
-  /** For how long the node's time has been over. */
+  /** How long ago the failure detector declared the node failed. */
   overdue: Millis;
 }
 
-/** Many nodes are more than this share, and at least this number. One manager of five serves a fifth of the nodes. */
+/**
+ * "Many" nodes are silent if they exceed this share, and are at least this number. One manager of five serves a fifth
+ * of the nodes.
+ */
 const MANY = { share: 0.15, nodes: 5 };
 /** If many are silent, each gets this much more time to return. */
 const MANY_WAIT: Millis = 10_000;
@@ -39,10 +43,13 @@ export function computeEvictionInterval(counts: SilenceCounts, isHostUp: boolean
 
 export class EvictionLimiter {
   readonly #tick: Millis;
-  /** A hung daemon never delays the eviction of a dead host. */
+  /** Separate for hosts that answer and dead hosts, so that a hung daemon never delays the eviction of a dead host. */
   readonly #lastAt = { answering: -Infinity, dead: -Infinity };
 
-  /** `tick`: how often the caller asks. The rate holds although it asks late by up to that time. */
+  /**
+   * `tick`: the interval at which the caller calls `tryEvict`. The rate is kept even if a call is late by up to that
+   * time.
+   */
   constructor(tick: Millis) {
     this.#tick = tick;
   }

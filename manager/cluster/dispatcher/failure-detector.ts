@@ -1,7 +1,8 @@
 /**
- * Follows each node from its last heartbeat until it is heard again. Silence makes it suspect. It has failed when its
- * host does not answer, or when its daemon stays silent although the managers keep up (silence.ts). A failed node is
- * evicted as soon as its `down_after` and the rate limit allow (eviction-limiter.ts).
+ * Tracks each silent node from its last heartbeat until the next. Silence makes a node suspect: it keeps its tasks, but
+ * gets no new ones. It has failed when its host does not answer, or when its daemon stays silent although the managers
+ * keep up (silence.ts). A failed node is evicted (marked down) as soon as its `down_after` and the rate limit allow
+ * (eviction-limiter.ts).
  */
 import { nanosToMillis, type Cancel, type Clock, type Millis } from '../../../lib/clock.js';
 import type { Node } from '../../../proto/types.js';
@@ -22,7 +23,10 @@ import {
 const TICK: Millis = 250;
 /** Probes begin this long before a node is suspect, so that their results are there by then. */
 const PROBE_LEAD: Millis = 2_000;
-/** The tasks of an evicted node keep their traffic through a shorter outage of its network. */
+/**
+ * The tasks of an evicted node keep their traffic while its host answers, and through a network outage shorter than
+ * this.
+ */
 const OUTAGE_MAX: Millis = 15_000;
 
 /** `busy`: the node's host answers. */
@@ -31,15 +35,15 @@ export type SuspicionReason = 'busy' | 'unreachable';
 export interface FailureDetectorOptions extends HostProbeOptions {
   view: StoreView;
   clock: Clock;
-  /** Returns by how much the managers are late at present, beyond the usual delay. */
+  /** Returns how late the managers' timers currently are, beyond the usual delay. */
   delay: () => Millis;
   /** Returns the longest heartbeat period that an agent may have. */
   period: () => Millis;
   /** Counts the sessions that have missed heartbeats, and are not reported as silent yet. */
   countLateSessions: () => number;
-  /** Called again if the reason changes. */
+  /** Called when a node becomes suspect, and again if the reason changes. */
   onSuspect: (nodeId: string, reason: SuspicionReason) => void;
-  /** Nothing should wait for the node any more, even if it keeps its tasks. */
+  /** Called when a node has failed. Nothing should wait for the node any more, even if it keeps its tasks. */
   onFailed: (nodeId: string) => void;
   onEvict: (nodeId: string, evidence: { isHostUp: boolean }) => void;
   /** Called when the host of an evicted node stops answering. */
@@ -52,7 +56,7 @@ export interface SilenceReport {
   cause: SilenceCause;
   /** Default: unknown. */
   host?: HostState;
-  /** How long it has lasted already. */
+  /** How long the silence has lasted already. */
   duration?: Millis;
   /** A manager has a connection to the node, and reports if its host stops answering. */
   isConnected?: boolean;
@@ -61,19 +65,19 @@ export interface SilenceReport {
 interface SilentNode extends Omit<NodeSilence, 'host'> {
   evidence: HostEvidence;
   isConnected: boolean;
-  /** Up to when the durations are counted. */
+  /** The time up to which the durations have been counted. */
   countedAt: Millis;
   suspicion?: SuspicionReason;
   failedAt?: Millis;
   isEvicted?: boolean;
-  /** Of an evicted node: since when its host has not answered. */
+  /** For an evicted node: the time since which its host has not answered. */
   hostLostAt?: Millis | undefined;
 }
 
 export class FailureDetector {
   readonly #options: FailureDetectorOptions;
   readonly #limiter = new EvictionLimiter(TICK);
-  /** The longest silent first. */
+  /** The silent nodes by id, the longest silent first. */
   readonly #nodes = new Map<string, SilentNode>();
   readonly #reconnecting = new Set<string>();
   #lastReconnectAt = -Infinity;
@@ -83,12 +87,15 @@ export class FailureDetector {
     this.#options = options;
   }
 
-  /** The nodes that look for a manager. They may work, with their networks as they were when they lost the last one. */
+  /**
+   * The nodes that are looking for a manager. They may still run tasks, with the network state that they had when they
+   * lost their manager.
+   */
   get reconnecting(): ReadonlySet<string> {
     return this.#reconnecting;
   }
 
-  /** A further report about the same silence only adds evidence. */
+  /** Starts to track a silent node. A further report about the same silence only adds evidence. */
   reportSilence(nodeId: string, { cause, host, duration = 0, isConnected = false }: SilenceReport): void {
     const known = this.#nodes.get(nodeId);
     if (known) {
@@ -146,7 +153,7 @@ export class FailureDetector {
     for (const [id, silent] of this.#nodes) {
       const node = view.nodes.get(id);
       if (!node) continue;
-      // A stall does not count: the node's messages may be waiting to be read.
+      // A stall of the leader does not count: the node's messages may be waiting to be read.
       const elapsed = now - silent.countedAt;
       silent.countedAt = now;
       silent.duration += Math.min(elapsed, TICK + delay());
@@ -164,7 +171,7 @@ export class FailureDetector {
     if (silent.failedAt !== undefined) return true;
     const silence = toSilence(silent);
     if (!hasFailed(silence, timeouts)) return false;
-    // While others still arrive, it may be waiting in line behind them.
+    // While other nodes are still reconnecting, this node may be queued behind them.
     const areOthersArriving = this.#now - this.#lastReconnectAt < timeouts.grace * slowdown;
     if (silent.cause === 'reconnecting' && areOthersArriving && !isConclusive(silence)) return false;
     silent.failedAt = this.#now;
@@ -190,7 +197,7 @@ export class FailureDetector {
   #isWithinLimit({ spec, manager_status }: Node, silent: SilentNode, counts: SilenceCounts): boolean {
     if (spec.availability === 'drain') return true;
     const isUp = isHostUp(silent.evidence.state);
-    // Nodes that only look for a manager cast no doubt on the evidence against a host.
+    // Nodes that are only reconnecting do not count as silent when the evidence against this host is certain.
     const isCertain = !isUp && (silent.cause !== 'reconnecting' || manager_status !== null);
     const others = isCertain ? this.#reconnecting.size : 0;
     const overdue = this.#now - (silent.failedAt ?? this.#now);
@@ -229,8 +236,8 @@ const getSuspicionReason = ({ evidence }: SilentNode): SuspicionReason =>
   isHostUp(evidence.state) ? 'busy' : 'unreachable';
 
 /**
- * The first answer tells a host that dies later from one behind a firewall, so probes begin at once. But workers that
- * lose their manager are many, and most return before they need one.
+ * Probes begin at once, since an early answer distinguishes a host that dies later from one behind a firewall. The
+ * exception is workers that have lost their manager: they are many, and most reconnect before they need a probe.
  */
 function needsProbe(node: Node, silent: SilentNode, timeouts: SilenceTimeouts): boolean {
   if (silent.isConnected) return false;

@@ -8,7 +8,7 @@ import type { Node } from '../../../proto/types.js';
 
 /**
  * - `up`: its kernel answers.
- * - `no_daemon`: it also shows that no daemon runs, since a manager's port is closed.
+ * - `no_daemon`: its kernel answers, but no daemon runs, since a manager's port is closed.
  * - `gone`: its kernel should answer, and does not.
  * - `no_answer`: it has answered no probe. That proves nothing: a worker behind a firewall or NAT never does.
  */
@@ -18,11 +18,17 @@ export const isHostUp = (state: HostState): boolean => state === 'up' || state =
 
 export interface HostProbeOptions {
   probeHost: (addr: string) => Promise<HostProbeResult>;
-  /** The cluster port of workers, where nothing listens. Taken from this manager. */
+  /**
+   * The cluster port at which workers are probed. Nothing listens there, but a refused connection is an answer. It is
+   * this manager's own cluster port.
+   */
   port: number;
 }
 
-/** So many probes in a row must be lost. They are sent this far apart, without waiting for each other. */
+/**
+ * A host counts as silent after this many lost probes in a row. They are sent RETRY_INTERVAL apart, without waiting for
+ * each other.
+ */
 const MISSES_MIN = 3;
 const RETRY_INTERVAL: Millis = 250;
 
@@ -30,7 +36,7 @@ export class HostEvidence {
   state: HostState;
   readonly #options: HostProbeOptions;
   #hasAnswered = false;
-  /** Since the last answer. */
+  /** The probes that were sent, and those that were lost, since the last answer. */
   #sent = 0;
   #missed = 0;
   #sentAt = -Infinity;
@@ -41,7 +47,7 @@ export class HostEvidence {
     this.state = state;
   }
 
-  /** Sends a probe if one is due. `interval`: the time between two, while the state is not in doubt. */
+  /** Sends a probe if one is due. `interval`: the time between two probes, while the state is not in doubt. */
   probe(node: Node, now: Millis, interval: Millis): void {
     const isInDoubt = this.#sent > 0 && this.#sent < MISSES_MIN;
     if (now - this.#sentAt < (isInDoubt ? RETRY_INTERVAL : interval)) return;
@@ -54,7 +60,7 @@ export class HostEvidence {
     else void this.#options.probeHost(addr).then((result) => this.#record(result, isManager));
   }
 
-  /** The router in front of a worker would answer in its place. */
+  /** Returns the address to probe. A worker behind NAT has none, since its router would answer in its place. */
   #findAddr(node: Node): string | undefined {
     const { manager_status: manager, status } = node;
     if (manager?.addr) return manager.addr;
@@ -69,7 +75,7 @@ export class HostEvidence {
       this.state = isManager && result === 'closed' ? 'no_daemon' : 'up';
     } else if (++this.#missed >= MISSES_MIN) {
       if (isManager || this.#hasAnswered) this.state = 'gone';
-      // That the host was up when its connection ended does not count for ever.
+      // The evidence that the host was up when its connection ended expires after SILENCE_MAX.
       else if (this.state === 'unknown' || this.#sentAt - this.#firstSentAt > SILENCE_MAX) this.state = 'no_answer';
     }
   }

@@ -1,6 +1,7 @@
 /**
- * Asks nodes what is in force in their networks, and reports the differences from what is stored (`swarm network
- * verify`).
+ * Queries the network state that each node has applied, and reports the differences from the stored state (`swarm
+ * network verify`). Both states are compared as lists of "facts": lines of text that each describe one piece of network
+ * configuration.
  */
 import type { Clock, Millis } from '../../../lib/clock.js';
 import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
@@ -56,7 +57,7 @@ export interface ChecksOptions {
 
 interface Answer {
   report: NetworkReport;
-  /** See CheckedNetworks. */
+  /** The node had applied all network changes up to this store index when it ran the check. 0: unknown. */
   index: number;
 }
 
@@ -84,12 +85,12 @@ export class NetworkChecks {
   answered({ report, index }: CheckedNetworks): void {
     if (report) this.#asked.get(report.check_id)?.({ report, index });
   }
-  /** Ends all open checks, since the leader's loops end. */
+  /** Fails all pending checks. Called when this manager stops leading. */
   stop(error: Error): void {
     for (const settle of this.#asked.values()) settle(error);
   }
 
-  /** Compares the networks in force on each node with those that should be. Sorts the results by hostname. */
+  /** Compares each node's applied network state with the desired state. Sorts the results by hostname. */
   async verifyAll(): Promise<VerifyNetworksResponse> {
     const rest = [...this.#options.view.nodes.values()];
     const nodes: NodeNetworks[] = [];
@@ -139,7 +140,10 @@ export class NetworkChecks {
     }
   }
 
-  /** A node blames a firewall for a silent peer, even if one of the two has reported the true cause. */
+  /**
+   * A node blames a firewall for a peer that does not answer. Drops these facts if the node or the peer has reported
+   * the real cause, a routing problem.
+   */
   #withoutGuesses(node: Node, { getKey, sentences }: ReportedFacts): ReportedFacts {
     const guesses = brokenPathsOf(node, this.#options.view.nodes)
       .filter(({ cause }) => cause === 'routing')
@@ -196,7 +200,7 @@ function readReportedFacts({ coded_facts: coded, facts: lines }: NetworkReport):
 
 /**
  * Returns the facts that the node's version should have. While a swarm is updated, some nodes have an older version
- * without lasting names, which is no error.
+ * without the endpoints' `lasting_names`, which is not an error.
  */
 function factsFor({ getKey, sentences }: ReportedFacts, records: NetworkRecords, nodeId: string): NetworkFact[] {
   const current = factsOf(records, nodeId);

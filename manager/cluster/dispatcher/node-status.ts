@@ -13,7 +13,10 @@ import { FailureDetector, type FailureDetectorOptions, type SilenceReport } from
 import { Refusals } from './refusals.js';
 import type { StatusWriter } from './status-writer.js';
 
-/** Stored, so that the next leader waits for the node too, if the leader itself restarts. */
+/**
+ * This message is stored so that the next leader waits for the node too, in case the restarting node is the leader
+ * itself.
+ */
 const RESTARTING: NodeMessage = { message: 'its daemon restarts', reason_code: 'restarting' };
 const SUSPECT = {
   busy: { message: 'busy: its host answers, but its daemon is late', reason_code: 'busy' },
@@ -38,13 +41,16 @@ export interface NodeStatusOptions extends LoopOptions, Pick<FailureDetectorOpti
   endSession: (nodeId: string, error: SwarmError) => void;
 }
 
-/** Passes the events of sessions to the failure detector, and stores its verdicts. It lasts for one term of the leader. */
+/**
+ * Passes session events to the failure detector, and stores its decisions in the nodes' status. An instance lasts for
+ * one term of the leader.
+ */
 export class NodeStatusTracker {
   readonly #options: NodeStatusOptions;
   readonly #detector: FailureDetector;
   readonly #refusals: Refusals;
   readonly #clones: Clones;
-  /** What nodes have said before the end of their last session. */
+  /** The shutdown notice that each node sent before its last session ended. */
   readonly #farewells = new Map<string, Farewell>();
   #isStopped = false;
 
@@ -66,7 +72,10 @@ export class NodeStatusTracker {
     });
   }
 
-  /** This manager begins to lead, and has heard from no node yet. The last leader may have been silent for a while. */
+  /**
+   * Called when this manager begins to lead, and has heard from no node yet. The previous leader may have been silent
+   * for a while.
+   */
   start(): void {
     const { store, silenceOf } = this.#options;
     this.#clones.begin();
@@ -96,16 +105,22 @@ export class NodeStatusTracker {
     this.#farewells.delete(nodeId);
     this.#detector.reportHeartbeat(nodeId);
   }
-  /** `host`: `up` if it has closed the connection, which a dead host cannot. Undefined: a manager has ended it. */
+  /**
+   * `host` is `up` if the node's host closed the connection, which a dead host cannot do. It is undefined if a manager
+   * ended the session.
+   */
   sessionEnded(nodeId: string, host?: 'up' | 'gone'): void {
     const duration = host === 'gone' ? this.#grace : 0;
     this.#reportDisconnect(nodeId, { cause: 'unexplained', duration, ...(host && { host }) });
   }
-  /** The node has to find another manager. */
+  /** Called when the manager that had the node's session is lost, so that the node has to find another. */
   managerLost(nodeId: string): void {
     this.#reportDisconnect(nodeId, { cause: 'reconnecting' });
   }
-  /** The node has a session, and its host answers. `isSilent`: its heartbeats have been missing for its grace period. */
+  /**
+   * For a node that has a session, and whose host answers. `isSilent`: its heartbeats have been missing for the grace
+   * period.
+   */
   setSilent(nodeId: string, isSilent: boolean): void {
     const report = { cause: 'unexplained', host: 'up', duration: this.#grace, isConnected: true } as const;
     if (isSilent) return this.#detector.reportSilence(nodeId, report);
@@ -114,7 +129,7 @@ export class NodeStatusTracker {
     this.#options.log.info({ node: nodeId }, "the node's heartbeats arrive on time again");
     this.#storeMessage(nodeId, NO_MESSAGE);
   }
-  /** The node was removed. */
+  /** Called when the node was removed. */
   forget(nodeId: string): void {
     this.#refusals.forget(nodeId);
     this.#clones.forget(nodeId);
@@ -122,7 +137,7 @@ export class NodeStatusTracker {
     this.#detector.forget(nodeId);
   }
 
-  /** The node has sent something impossible. It must have no session. */
+  /** Marks a node down that has sent invalid data, and refuses it for a while. Its session must have been ended. */
   refuse(nodeId: string, error: SwarmError): void {
     this.#refusals.refuse(nodeId, error);
     this.#detector.forget(nodeId);
@@ -138,7 +153,7 @@ export class NodeStatusTracker {
     const { period, delay } = this.#options;
     return graceOf(period(), delay());
   }
-  /** What the node itself has said about the end of its session takes precedence over `report`. */
+  /** The node's own shutdown notice takes precedence over `report`. */
   #reportDisconnect(nodeId: string, report: SilenceReport): void {
     const node = this.#options.store.view.nodes.get(nodeId);
     const said = this.#farewells.get(nodeId);
@@ -150,7 +165,7 @@ export class NodeStatusTracker {
     this.#detector.reportSilence(nodeId, { ...report, cause: 'stopped', host });
   }
 
-  /** Stores that another machine, at `addr`, also runs as the node. Undefined: it no longer does. */
+  /** Stores that another machine, at `addr`, also runs as the node. With `addr` undefined, clears that message. */
   #storeCopy(nodeId: string, addr: string | undefined): void {
     const note = addr === undefined ? NO_MESSAGE : copiedTo(addr);
     const stored = this.#options.store.view.nodes.get(nodeId)?.status ?? NO_MESSAGE;
@@ -162,7 +177,7 @@ export class NodeStatusTracker {
   /** Stores a message that `node ls` shows. The node's state does not change. */
   #storeMessage(nodeId: string, note: NodeMessage): void {
     this.#store(nodeId, note, (error) => {
-      // Otherwise the old message would stay. The next hello clears it.
+      // If a message could not be cleared, ends the session: the agent's next hello clears it.
       if (note === NO_MESSAGE) this.#options.endSession(nodeId, error);
     });
   }

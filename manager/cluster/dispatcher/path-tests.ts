@@ -1,4 +1,4 @@
-/** Tests the paths from a node to the others, before any task needs them (`swarm node add`). */
+/** Tests the overlay network paths from a node to the other nodes, before any task needs them (`swarm node add`). */
 import { sleep, type Clock, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { PATHS_LEVEL } from '../../../model/features/table.js';
@@ -11,14 +11,17 @@ import { clusterLevel } from '../../rules/objects/levels.js';
 import type { Store } from '../../store/types.js';
 import { ingressOf } from '../sessions/networks/records.js';
 
-/** A failed test is repeated until then: nodes create their ingress network, and try the endpoints of their tunnels. */
+/**
+ * A failed test is retried for this long, since nodes first have to create their ingress network and try the endpoints
+ * of their WireGuard tunnels.
+ */
 const PATIENCE: Millis = 38_000;
 const PAUSE: Millis = 250;
 
 export interface PathTestsOptions {
   store: Store;
   clock: Clock;
-  /** Has a node probe these peers. Throws UNREACHABLE. */
+  /** Asks a node to probe these peers. Throws UNREACHABLE. */
   probe: (nodeId: string, peerIds: string[]) => Promise<NetworkPath[]>;
 }
 
@@ -53,7 +56,10 @@ export class PathTests {
     }
   }
 
-  /** Stores whether a test is running. A new leader calls it too, since the last one may have failed during a test. */
+  /**
+   * Stores whether a test is running. A new leader calls it too, since the previous leader may have failed during a
+   * test.
+   */
   storeState(): Promise<void> {
     return this.#options.store.update((view) => {
       const [cluster, tests_paths] = [view.cluster(), this.#running > 0];

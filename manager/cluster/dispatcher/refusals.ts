@@ -1,7 +1,7 @@
 /**
- * Nodes that have sent something impossible. The session ends with the field's name. The node is stored as down with
- * the same text, so that `node ls` and the scheduler show the reason, and it is refused for a while. Kept only in this
- * leader's memory: the next one accepts the node again, and judges by itself.
+ * Temporarily refuses nodes that have sent invalid data. Such a node's session ends with an error that names the field.
+ * The node is stored as down with the same text, so that `node ls` and the scheduler show the reason. The list is only
+ * in this leader's memory: the next leader accepts the node again, and checks it anew.
  */
 import type { Clock, Millis } from '../../../lib/clock.js';
 import type { SwarmError } from '../../../lib/errors.js';

@@ -1,4 +1,7 @@
-/** Both ends of the service `Relay`: the links between followers and the leader, over gRPC. */
+/**
+ * Server and client of the gRPC service `Relay`. It carries the links: the streams over which followers relay their
+ * agents' sessions to the leader.
+ */
 import type { ServiceError } from '@grpc/grpc-js';
 import { assert } from '../../../lib/assert.js';
 import { swarmError } from '../../../lib/errors.js';

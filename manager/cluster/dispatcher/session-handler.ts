@@ -1,4 +1,7 @@
-/** Admits the sessions that managers announce, and stores what their agents say. It lasts for one term of the leader. */
+/**
+ * The leader's handler of agent sessions: admits the sessions that managers announce, and stores what their agents
+ * report. An instance lasts for one term of the leader.
+ */
 import { must } from '../../../lib/assert.js';
 import type { Millis } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
@@ -19,7 +22,10 @@ import type { NodeStatusTracker } from './node-status.js';
 import { sendToSession, sendSessionEnd, type RegisteredSession, type SessionRegistry } from './session-registry.js';
 import type { StatusWriter } from './status-writer.js';
 
-/** A write that has failed because the lead changes is repeated by the agent, once the next leader has its session. */
+/**
+ * After a transient write error, the session is ended only after this time. If the leader changes meanwhile, the
+ * session continues, and the agent repeats the write.
+ */
 const NEXT_LEADER: Millis = 1_000;
 
 export interface SessionHandlerOptions extends LoopOptions {
@@ -27,7 +33,7 @@ export interface SessionHandlerOptions extends LoopOptions {
   self: { nodeId: string; addr: string };
   /** Resolves once a majority has confirmed that this store has everything that was committed before the call. */
   barrier: () => Promise<void>;
-  /** Takes each sample that has passed the checks. */
+  /** Receives each usage sample that has passed validation. */
   onSample: (nodeId: string, sample: Sample) => void;
 }
 
@@ -74,7 +80,10 @@ export class SessionHandler {
     else if (description)
       this.#endOnError(session, writer.node(nodeId, { description: makeNodeDescription(description) }));
   }
-  /** `session`: undefined if the session was never admitted, or the leader has ended it. */
+  /**
+   * Handles a manager's report that a session has ended. `session` is undefined if the session was never admitted, or
+   * the leader has already ended it.
+   */
   handleDeparture(
     nodeId: string,
     session: RegisteredSession | undefined,
@@ -98,7 +107,7 @@ export class SessionHandler {
     nodes.sessionEnded(nodeId);
   }
 
-  /** Throws the error for the agent. */
+  /** Throws the error to send to the agent if the session is refused. */
   #checkAdmission(
     { nodeId: id, relay }: RegisteredSession,
     { addr, start, is_copy, description, continues }: SessionArrival,
@@ -106,11 +115,13 @@ export class SessionHandler {
     const { store, self, registry, nodes } = this.#options;
     const stored = store.view.nodes.get(id);
     if (!stored) throw swarmError('NODE_REMOVED', { id });
-    // Such an agent sends its logs to the manager of its session, and only the leader can ask for them.
+    // An agent without support for tunnels sends its logs to the manager of its session, and only the leader can
+    // request them.
     if (!description?.tunnels && relay.managerId !== self.nodeId) throw notLeader(self.addr);
     const other = registry.get(id);
     if (continues && other) {
-      // One of the two is a connection that the agent has given up. If that may be either, it must open a third.
+      // The agent has abandoned one of the two sessions. If both predate this leader's links, it could be either, so
+      // both are ended and the agent must reconnect.
       const error = swarmError('SESSION_REPLACED', { id });
       if (other.continues) this.end(id, error);
       throw error;
@@ -121,7 +132,7 @@ export class SessionHandler {
   /**
    * Before a node gets its tasks, its state is stored, and a majority confirms that this manager leads. Storing alone
    * does not prove that, since nothing is written about an unchanged node. A manager that others have replaced would
-   * have outdated tasks. A session that continues already follows a store that was up to date.
+   * have outdated tasks. A session that continues from an earlier link already follows a store that was up to date.
    */
   async #admit(session: RegisteredSession, { description }: SessionArrival): Promise<void> {
     const { store, writer, registry, barrier, log } = this.#options;
@@ -144,7 +155,7 @@ export class SessionHandler {
     if (registry.isCurrent(session)) sendToSession(session, { stored: { sequence } });
   }
 
-  /** Refuses the node if the message cannot be true. */
+  /** Returns whether the message is plausible. If it is not, refuses the node. */
   #isCredible({ nodeId, addr }: RegisteredSession, message: AgentMessage): boolean {
     const { store, self } = this.#options;
     const node = must(store.view.nodes.get(nodeId), 'a node with a session');

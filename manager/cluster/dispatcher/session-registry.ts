@@ -5,7 +5,10 @@ import type { FromLeader } from '../../../proto/gen/swarm/v1/FromLeader.js';
 import type { TcpConnection } from '../../../proto/rpc/tcp-connection.js';
 import { fromLeader, type Link } from '../sessions/link.js';
 
-/** A manager that serves sessions, for the time of one link. */
+/**
+ * A manager that relays its agents' sessions to the leader. An instance lasts as long as the manager's link (its stream
+ * to the leader).
+ */
 export interface SessionRelay {
   readonly managerId: string;
   readonly link: Link<FromLeader>;
@@ -23,7 +26,7 @@ export interface RegisteredSession {
   readonly sessionId: string;
   readonly relay: SessionRelay;
   readonly addr: string;
-  /** It began before this link did. */
+  /** The session began before its manager's current link, for example under the previous leader. */
   readonly continues: boolean;
   /** Its manager has reported that the agent is silent, and that its host answers. */
   isSilent?: boolean;

@@ -1,38 +1,40 @@
-/** Decides when a silent node is suspect, and when it has failed. Pure. */
+/**
+ * Decides when a silent node is suspect (it gets no new tasks), and when it has failed (it may be marked down). Pure.
+ */
 import type { Millis } from '../../../lib/clock.js';
 import type { StoreView } from '../../store/types.js';
 import { connectPatience, graceOf, heartbeatPeriod, SEARCH_PERIODS } from '../sessions/timing.js';
 import { isHostUp, type HostState } from './host-evidence.js';
 
 /**
- * - `unexplained`: its heartbeats have stopped, or its session has ended without a farewell.
+ * - `unexplained`: its heartbeats have stopped, or its session has ended without a shutdown notice.
  * - `reconnecting`: it has lost its manager, or this leader is new.
- * - `restarting`: it has said that its daemon restarts.
- * - `stopped`: it has said that it can run no tasks.
+ * - `restarting`: it has announced that its daemon restarts.
+ * - `stopped`: it has announced that it can run no tasks.
  */
 export type SilenceCause = 'unexplained' | 'reconnecting' | 'restarting' | 'stopped';
 
 export interface NodeSilence {
   cause: SilenceCause;
   host: HostState;
-  /** Without the time in which the leader itself was stalled. */
+  /** How long the node has been silent, without the time in which the leader itself was stalled. */
   duration: Millis;
-  /** The same, but counted more slowly while the managers are late: see `computeSlowdown`. */
+  /** Like `duration`, but counted more slowly while the managers are overloaded: see `computeSlowdown`. */
   weightedDuration: Millis;
 }
 
 export interface SilenceTimeouts {
   grace: Millis;
-  /** Until an agent has noticed the loss of its manager. */
+  /** How long an agent may take to detect the loss of its manager. */
   notice: Millis;
-  /** Until it has found another. */
+  /** How long an agent may take to detect that loss and connect to another manager. */
   reconnect: Millis;
   restart: Millis;
   hungDaemon: Millis;
 }
 
 const NOTICE_MIN: Millis = 4_000;
-/** An agent may try so many managers in vain. With more of seven gone, there is no leader. */
+/** An agent may try this many dead managers first. If more than three of seven are gone, there is no leader anyway. */
 const MANAGERS_GONE = 3;
 /** Time that a daemon may take to restart on a small or busy host. Its containers keep running meanwhile. */
 const RESTART: Millis = 15_000;
@@ -41,7 +43,7 @@ const HUNG_DAEMON = { periods: 15, min: 15_000 };
 /** In a large cluster, it may only be waiting in line, or have yet to notice the loss of its manager. */
 const HUNG_IN_CROWD = { periods: 6, perNode: 75, max: 150_000 };
 
-/** `delay`: by how much the managers are late. */
+/** `delay`: how late the managers' timers are. */
 export function computeTimeouts(view: StoreView, period: Millis, delay: Millis): SilenceTimeouts {
   const grace = graceOf(period, delay);
   const notice = Math.max(SEARCH_PERIODS * period, NOTICE_MIN) + 2 * delay;

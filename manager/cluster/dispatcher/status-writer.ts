@@ -41,14 +41,17 @@ export class StatusWriter {
     this.#store = store;
     this.#log = log;
   }
-  /** Resolves when the status, or a later one of the same task, is stored or was refused by the guards of `#change`. */
+  /**
+   * Resolves when the status, or a later one of the same task, is stored or was dropped by the checks in
+   * `#buildChange`.
+   */
   task(nodeId: string, taskId: string, status: TaskStatus): Promise<void> {
     const key = `task ${taskId} of ${nodeId}`;
     const queued = this.#queue.get(key)?.wanted;
     if (queued?.kind === 'task' && !isAtLeast(status.state, queued.status.state)) return this.#put(key, queued);
     return this.#put(key, { kind: 'task', nodeId, taskId, status });
   }
-  /** Resolves when the node is stored like this, or no longer exists. */
+  /** Resolves when the patch is stored, or the node no longer exists. */
   node(nodeId: string, patch: NodePatch): Promise<void> {
     const key = `node ${nodeId}`;
     const queued = this.#queue.get(key)?.wanted;
@@ -56,7 +59,7 @@ export class StatusWriter {
     const status = { ...before.status, ...patch.status };
     return this.#put(key, { kind: 'node', nodeId, patch: { ...before, ...patch, status } });
   }
-  /** Refuses what is still queued, and resolves when no write is running. */
+  /** Rejects what is still queued, and resolves when no write is running. */
   async stop(): Promise<void> {
     this.#stopped = true;
     const error = swarmError('RAFT_NOT_LEADER', { hint: '' });
@@ -102,21 +105,21 @@ export class StatusWriter {
       );
       return undefined;
     }
-    // Agents may repeat reports. So a report about a removed task, or one that is older than what is stored, is no
+    // Agents may repeat reports. So a report about a removed task, or one that is older than what is stored, is not an
     // error.
     if (!task || !isAtLeast(wanted.status.state, task.status.state)) return undefined;
     // The managers' reason for stopping a task stays until its node reports one.
     const isStopping = isAtLeast(task.desired_state, 'shutdown');
     const { err, reason_code } = isStopping && wanted.status.err === '' ? task.status : wanted.status;
-    // A task that ended while its node or engine was down was lost with it. Any other state shows that the node reports
-    // again.
+    // `unheard` marks a task whose node or engine was down. It stays set if the task exited meanwhile, since the task
+    // was lost with the node. Any other state shows that the node reports again.
     const hasEnded = isOwnEnd(wanted.status.state);
     const unheard = hasEnded
       ? task.status.unheard || wanted.status.unheard
       : task.status.unheard && wanted.status.withdrawn;
     const status = { ...asStopped(task, wanted.status), err, reason_code, unheard, awaited_services: [] };
     if (sameMessage(task.status, status)) return undefined;
-    const oom_killed_at = status.oom_kills > task.status.oom_kills ? '' : task.oom_killed_at; // the store dates it
+    const oom_killed_at = status.oom_kills > task.status.oom_kills ? '' : task.oom_killed_at; // the store sets the time
     return { action: 'update', kind: 'task', object: { ...task, status, oom_killed_at } };
   }
 }
@@ -146,7 +149,7 @@ function nodeChange(
   // The session may have begun before the other managers knew this manager's new address.
   if (node.manager_status?.addr) status.addr = parseAddr(node.manager_status.addr).host;
   if (node.status.state === 'down' && status.state === 'down') status.down_since = node.status.down_since;
-  if (status.state !== 'down') status.has_left = false; // it could not remove its containers, and stays a member
+  if (status.state !== 'down') status.has_left = false; // it failed to leave, so it stays a member
   const description = patch.description ?? node.description;
   const attached = patch.attached ? filter.accept(node, patch.attached) : node.attached;
   const isSame =

@@ -1,6 +1,6 @@
 /**
- * Finds out why a node is down, if its host can tell: it may be a manager of another swarm, or still run this swarm as
- * it was before a restore.
+ * Detects nodes that are down because their host belongs to another swarm now: the host may be a manager of a different
+ * swarm, or still run this swarm as it was before a restore.
  *
  * Owns: periodic connections to the hosts of nodes that are down, and the reasons stored in these nodes' messages.
  * Never: changes a node's state; learns anything about a host without a manager, since workers have no open port.
@@ -92,10 +92,12 @@ export class TakenOver implements LeaderLoop {
 const isUnexplained = ({ status }: Node): boolean =>
   status.state === 'down' && status.addr !== '' && nodeReason(status) !== 'in_another_swarm';
 
-/** Returns the reason, or undefined if the manager that answers there gives none. */
+/**
+ * Returns the status message for the node, or undefined if the identity of the manager at its address explains nothing.
+ */
 export function whyDown(node: Node, { nodeId, clusterId }: Answer, view: StoreView): string | undefined {
   if (clusterId !== view.cluster()?.id) {
-    if (!/^\w{1,64}$/.test(clusterId)) return undefined; // the answering host chose it
+    if (!/^\w{1,64}$/.test(clusterId)) return undefined; // untrusted: the remote host chose it
     return `in another swarm: its host is a manager of swarm ${clusterId} now. If it is not to return, run "swarm node rm ${node.id}"`;
   }
   // If the node is a manager of this swarm, perhaps only its agent is late.

@@ -1,4 +1,8 @@
-/** The dispatcher's work during one term of the leader: the links of the managers, and what arrives over them. */
+/**
+ * The dispatcher's work during one term of the leader. Each manager (a "relay") forwards its agents' sessions to the
+ * leader over one stream (its "link"). This file accepts the links, watches their heartbeats, and dispatches their
+ * messages.
+ */
 import { must } from '../../../lib/assert.js';
 import type { Cancel } from '../../../lib/clock.js';
 import { messageOf, swarmError } from '../../../lib/errors.js';
@@ -22,11 +26,11 @@ import { WithdrawalRounds } from './withdrawal-rounds.js';
 
 export interface TermOptions
   extends SessionHandlerOptions, Pick<NodeStatusOptions, 'delay' | 'period' | 'silenceOf' | 'probeHost'> {
-  /** Returns what nodes must know about networks, by this manager's store. */
+  /** Returns the network records that nodes need, derived from this manager's store. */
   projection: () => NetworkProjection;
 }
 
-/** A manager that links to the leader. */
+/** A manager that opens a link to the leader. */
 export type RelayCaller = Pick<SessionRelay, 'managerId' | 'connection'>;
 
 export class Term {
@@ -38,12 +42,11 @@ export class Term {
   readonly #handler: SessionHandler;
   readonly #rounds: WithdrawalRounds;
   readonly #balance: Balance;
-  /** Watches the managers. */
+  /** Watches the heartbeats of the managers' links. */
   readonly #monitor: HeartbeatMonitor;
   readonly #onOpened: () => void;
   readonly #unwatch: Cancel;
 
-  /** `onOpened`: called for each new session. */
   constructor(options: TermOptions, onOpened: () => void) {
     const { store, clock, log, projection } = options;
     const { view } = store;
@@ -86,7 +89,7 @@ export class Term {
     this.#unwatch = store.watch((commit) => this.#handleCommit(commit));
   }
 
-  /** `error`: for the managers. They keep their sessions for the next leader. */
+  /** Closes the managers' links with `error`. The managers keep their sessions for the next leader. */
   async stop(error: Error): Promise<void> {
     this.#unwatch();
     this.#monitor.clear();
@@ -107,7 +110,10 @@ export class Term {
     return session !== undefined;
   }
 
-  /** Takes a manager's link, and ends its earlier one. Closes it, and returns undefined, if it is no manager. */
+  /**
+   * Accepts a manager's link, and ends that manager's earlier link. If the caller is not a manager, closes the link and
+   * returns undefined.
+   */
   accept(caller: RelayCaller, link: Link<FromLeader>): LinkEvents<ToLeader> | undefined {
     const { clock } = this.#options;
     const { relays } = this.#registry;
@@ -160,7 +166,10 @@ export class Term {
   #answerBeat({ link }: SessionRelay): void {
     link.send(fromLeader({ beat: { index: this.#options.store.view.index } }));
   }
-  /** The link stays. The manager's own agent is as late as the manager, and the others look for another one. */
+  /**
+   * The link stays open. The manager's own agent counts as silent, like the manager. The other agents will look for
+   * another manager.
+   */
   #handleSilentRelay({ managerId, sessions }: SessionRelay): void {
     for (const { nodeId } of sessions) {
       if (nodeId === managerId) this.#nodes.setSilent(nodeId, true);
@@ -171,13 +180,16 @@ export class Term {
   #handleRecoveredRelay({ sessions }: SessionRelay): void {
     for (const { nodeId, isSilent = false } of sessions) this.#nodes.setSilent(nodeId, isSilent);
   }
-  /** Ends the connections of a node that has failed, so that no stop of a task waits for its confirmation. */
+  /** Ends the connections of a node that has failed, so that no stop of a task waits for the node's confirmation. */
   #disconnect(nodeId: string): void {
     this.#handler.end(nodeId, swarmError('SESSION_RENEWED', { why: 'no heartbeat came in time' }));
     const relay = this.#registry.relays.get(nodeId);
     if (relay && this.#monitor.isSilent(nodeId)) this.#lose(relay, noBeat());
   }
-  /** Waits until the nodes that were moved last have arrived, and until the managers have time for handshakes. */
+  /**
+   * Moves sessions between managers. Does nothing while nodes are still reconnecting, or while the managers are too
+   * busy for handshakes.
+   */
   #rebalance(): void {
     if (this.#nodes.reconnecting.size > 0 || this.#options.delay() > 0) return;
     const moves = this.#balance.next(this.#registry.relays.values());
@@ -197,7 +209,8 @@ export class Term {
         this.#handler.end(id, swarmError('NODE_REMOVED', { id }));
         this.#nodes.forget(id);
       }
-      // Its store no longer follows, so its agents, its own too, would not learn of that.
+      // A former manager's store gets no more commits, so its agents, including its own, would not learn of its
+      // removal.
       const relay = this.#registry.relays.get(id);
       if (relay && !this.#isManager(id)) this.#lose(relay, noManager(id));
     }

@@ -1,7 +1,10 @@
 /**
- * Answers a manager that asks whether all nodes have changes of their networks in force (sessions/networks/
- * withdrawals.ts). A round first waits for the nodes in these networks that search for a manager, since they work with
- * what they had. Then it asks each manager about its nodes. Other nodes without a session are not waited for.
+ * A task is stopped only after all nodes have withdrawn its endpoint. For that, a manager asks the leader whether all
+ * nodes have applied the network changes up to a store index (sessions/networks/withdrawals.ts). This file answers each
+ * such question in a round.
+ *
+ * A round first waits for the nodes in these networks that are reconnecting, since they still use their old records.
+ * Then it asks each manager (relay) about its nodes. Other nodes without a session are not waited for.
  */
 import type { Cancel, Clock } from '../../../lib/clock.js';
 import type { InForceQuestion } from '../../../proto/gen/swarm/v1/InForceQuestion.js';
@@ -14,7 +17,7 @@ export interface RoundsOptions {
   view: StoreView;
   clock: Clock;
   relays: ReadonlyMap<string, SessionRelay>;
-  /** Returns the nodes that search for a manager, and may send connections into the networks. */
+  /** Returns the nodes that are looking for a manager, and may send connections into the networks. */
   findReconnecting: (networkIds: readonly string[]) => string[];
 }
 
@@ -22,14 +25,14 @@ interface Round {
   asker: SessionRelay;
   question: InForceQuestion;
   nodes: Set<string>;
-  /** The managers that have yet to answer, once no node is missing. */
+  /** The managers that have yet to answer. Filled once `pendingNodes` is empty. */
   relays: Set<SessionRelay>;
   cancel: Cancel;
 }
 
 export class WithdrawalRounds {
   readonly #options: RoundsOptions;
-  /** By the id of the leader's own question. */
+  /** By round id, which is the id of the question that the leader sends to the managers. */
   readonly #rounds = new Map<number, Round>();
   #begun = 0;
 
@@ -37,7 +40,10 @@ export class WithdrawalRounds {
     this.#options = options;
   }
 
-  /** The asker's store may still lack a status that it knows to be stored, so the leader's index counts too. */
+  /**
+   * Begins a round. The requester's store may still lack a status that it knows to be committed, so the leader's index
+   * counts too.
+   */
   asked(asker: SessionRelay, question: InForceQuestion): void {
     const { view, clock, findReconnecting } = this.#options;
     const id = ++this.#begun;
@@ -61,7 +67,7 @@ export class WithdrawalRounds {
     for (const [id, round] of this.#rounds)
       if (round.nodes.delete(nodeId) && round.nodes.size === 0) this.#askAll(id, round);
   }
-  /** Begins all rounds again, because more nodes search for a manager, or a manager is gone. */
+  /** Begins all rounds again, because more nodes are looking for a manager, or a manager is gone. */
   restart(): void {
     for (const [id, { asker, question }] of [...this.#rounds]) {
       this.#drop(id);

@@ -1,4 +1,8 @@
-/** Applies the rules of levels.ts to every write of the store, and to every request. */
+/**
+ * Enforces feature levels in a cluster with mixed versions: no request or store write may use a feature above the
+ * cluster's level, and no older client may replace a specification with fields that it does not know. The rules are in
+ * levels.ts.
+ */
 import { must } from '../../../lib/assert.js';
 import type { Call } from '../../../model/cluster-api.js';
 import type { Features } from '../../../model/features/features.js';
@@ -17,7 +21,7 @@ import type { StoreView } from '../../store/types.js';
 
 /**
  * Keeps everything above the cluster's level out of the raft log, whoever writes it. An older manager would stop at a
- * kind of object that it does not know, and drop a field.
+ * kind of object that it does not know, and drop a field that it does not know.
  */
 export const writeCheck =
   (features: Features): WriteCheck =>
@@ -26,7 +30,7 @@ export const writeCheck =
     if (view.cluster()) checkAvailable(features, view, 'Change', { [kind]: object });
   };
 
-/** The parts of requests that say which specifications they replace. */
+/** The fields of requests that identify the specifications to replace. */
 interface Replacing {
   ref?: string;
   spec?: object | null;
@@ -50,7 +54,7 @@ const storedSpecs = (view: StoreView, specs: readonly { name: string }[]): Store
 export const REPLACED: Readonly<Record<string, (view: StoreView, request: Replacing) => StoredSpec[]>> = {
   UpdateService: (view, { ref = '', rollback }) =>
     rollback ? [] : [named('service', 'ServiceSpec', resolveService(view, ref))],
-  // A deploy begins with a preview, so it is refused before its first step.
+  // A deploy begins with a preview, so an outdated client is refused before its first step.
   Preview: (view, { specs = [] }) => storedSpecs(view, specs),
   DeployStack: (view, { services = [], stack = '', restores }) => [
     ...storedSpecs(

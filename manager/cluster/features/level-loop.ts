@@ -1,5 +1,5 @@
 /**
- * The level loop: raises the cluster's feature level when all managers have a higher one.
+ * Raises the cluster's feature level when all managers have a higher one.
  *
  * - Owns: `feature_level` of the cluster.
  * - Watches: the levels, roles and states of nodes.
@@ -18,8 +18,8 @@ const CLUSTER = 'cluster';
 export class LevelLoop extends KeyedLoop {
   readonly name = 'feature-level';
   /**
-   * What nodes had reported before their level disappeared, by id. A manager of level 0 does not know the field, and
-   * drops it from each node that it writes. The node would only report it again in its next session.
+   * The descriptions that nodes had before their level was dropped, by node id. A manager of level 0 does not know the
+   * field, and drops it from each node that it writes. The node would only report it again in its next session.
    */
   readonly #dropped = new Map<string, NodeDescription>();
 
@@ -59,11 +59,14 @@ export class LevelLoop extends KeyedLoop {
   }
 }
 
-/** A node that really went back to level 0 reports another version too. */
+/** A node that really went back to level 0 also reports a different version. */
 const lacksLevel = (node: Node, reported: NodeDescription): boolean =>
   nodeLevel(node) === 0 && reported.feature_level > 0 && node.description?.swarm_version === reported.swarm_version;
 
-/** A promotion also writes the cluster object, so of the two, the later one is decided again. */
+/**
+ * The promotion of a node also writes the cluster object. So if a promotion races with this write, the later one
+ * conflicts and is retried.
+ */
 function raised(view: StoreView): StoreChange[] {
   const [cluster, feature_level] = [view.cluster(), nextLevel(view)];
   if (!cluster || feature_level === cluster.feature_level) return [];

@@ -26,7 +26,8 @@ export function managerAddr(view: StoreView, id: string | undefined): string | u
 }
 
 /**
- * Compares two host:port. An IPv6 address can be written in many ways, and earlier versions store it as it was typed.
+ * Compares two host:port addresses. An IPv6 address can be written in many ways, and earlier versions store it as it
+ * was typed.
  */
 export function isSameAddr(one: string, other: string): boolean {
   const [a, b] = [parseAddr(one), parseAddr(other)];

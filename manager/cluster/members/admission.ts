@@ -1,4 +1,7 @@
-/** The joining manager's side: asks the managers it knows until one of them leads and answers. */
+/**
+ * The client of `Membership.Join`, with which a manager joins the raft group: it calls the managers that it knows until
+ * it reaches the leader.
+ */
 import { Backoff } from '../../../lib/backoff.js';
 import { sleep, type Clock, type Millis } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
@@ -19,7 +22,7 @@ interface Options {
   dialer: Dialer;
   /** host:port of this manager. */
   addr: string;
-  /** host:port of managers, best first. */
+  /** Returns the host:port of the known managers, in the order in which to try them. */
   via: () => readonly string[];
   clock: Clock;
   random: Random;
@@ -34,7 +37,7 @@ export class Admission {
     this.#options = options;
   }
 
-  /** Asks to join with an empty log, and retries for some seconds. Throws the errors of `ask`. */
+  /** Asks to join with an empty log, and retries for some seconds. Throws the errors of `requestJoin`. */
   async enter(): Promise<JoinGroupResponse> {
     const { clock, random, signal } = this.#options;
     const backoff = new Backoff({ ...RETRY, random });
@@ -51,8 +54,9 @@ export class Admission {
   }
 
   /**
-   * Asks each manager once. Throws the leader's error (see join-service.ts), or the reason why no leader was found:
-   * UNREACHABLE, RAFT_NOT_LEADER, RAFT_NO_QUORUM; LOG_MISSING if no other manager is known.
+   * Tries each manager once. `empty`: this manager has no raft log. Throws the leader's error (see join-service.ts), or
+   * the reason why no leader was found: UNREACHABLE, RAFT_NOT_LEADER, RAFT_NO_QUORUM; LOG_MISSING if no other manager
+   * is known.
    */
   async ask({ empty }: { empty: boolean }): Promise<JoinGroupResponse> {
     let reason: SwarmError | undefined;
@@ -65,7 +69,7 @@ export class Admission {
         reason = error;
       }
     }
-    throw reason ?? swarmError('LOG_MISSING', {}); // a manager that never had a log knows the managers that promoted it
+    throw reason ?? swarmError('LOG_MISSING', {}); // a new manager always knows those that promoted it
   }
 
   async #follow(first: string, empty: boolean): Promise<JoinGroupResponse> {

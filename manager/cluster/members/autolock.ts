@@ -1,13 +1,14 @@
 /**
- * Keeps the seal of this manager's files in line with the cluster object. Runs on every manager, not only on the
- * leader.
+ * Keeps the encryption of this manager's files in line with the autolock setting in the cluster object. Runs on every
+ * manager, not only on the leader. To "seal" is to encrypt: the unlock key seals the key file, and a data key in that
+ * file seals the raft log.
  *
- * Owns: when the files are resealed. Watches: the unlock key in the cluster object, including a change while this
- * manager was down. Writes: the key file, through `ManagerKeys`; then each record of the raft log that an old data key
- * seals, after which that key is dropped. A new unlock key brings a new data key, and so does a data key that has
- * sealed enough.
- * Never: writes to the store; gives out the unlock key; follows a cluster state that is older than the last one it
- * followed, such as a replayed log shows.
+ * Owns: when the files are resealed.
+ * Watches: the unlock key in the cluster object, including a change while this manager was down.
+ * Writes: the key file, through `ManagerKeys`; then each record of the raft log that an old data key seals, after which
+ * that key is dropped. The data key is rotated when the unlock key changes, and when it has reached its usage limit.
+ * Never: writes to the store; gives out the unlock key; applies a cluster state that is older than the last one it
+ * applied, as during the replay of the log.
  */
 import type { Cancel } from '../../../lib/clock.js';
 import type { Log } from '../../../lib/log.js';

@@ -1,9 +1,12 @@
 /**
- * The nodes whose removal from the cluster this manager has seen. A node that is not stored may be new, and unknown to
- * a manager that lags behind. A node that was stored before is gone for good, since ids are not used twice.
+ * Remembers the nodes whose removal from the cluster this manager has seen. A node that is missing from the store may
+ * just be new, and unknown to a manager that lags. A node that was in the store before is gone for good, since ids are
+ * never reused.
  *
- * Owns: that list, in memory. Watches: removals of node objects, including those by a snapshot of the leader. Never:
- * knows a removal that was compacted before this manager started; only the leader knows these, by what is stored.
+ * Owns: that list, in memory.
+ * Watches: removals of node objects, including those that arrive in a snapshot from the leader.
+ * Never: knows a removal that was compacted out of the log before this manager started. Only the leader can infer
+ * those, from its up-to-date store.
  */
 import { limits } from '../../../lib/limits.js';
 import type { Store } from '../../store/types.js';

@@ -1,4 +1,4 @@
-/** What a manager keeps between its starts. The simulator has another implementation. */
+/** The files and databases that a manager keeps across restarts. The simulator has another implementation. */
 import { join } from 'node:path';
 import type { Cipher } from '../../../lib/cipher.js';
 import type { Clock } from '../../../lib/clock.js';
@@ -11,19 +11,22 @@ export type LogStorage = RaftStorage & Pick<LevelStorage, 'reseal'>;
 
 export interface ManagerDisk {
   raftLog(): LogStorage;
-  /** `onLost` is called when the content is gone. */
+  /** Opens one of the databases that are kept outside raft. `onLost` is called when its content is lost. */
   history(name: 'timeline' | 'usage' | 'contact', onLost: () => void): HistoryDb;
-  /** For the layers of images. It is made when the first arrives. */
+  /** The folder for image layers. It is created when the first layer arrives. */
   layersFolder: string;
-  /** For the configurations of the images whose layers are cached. */
+  /** The folder for the configurations of the images whose layers are cached. */
   catalogFolder: string;
-  /** The same for project files. They outlive the raft log, which a backup can replace, but which does not have them. */
+  /**
+   * The folder for project files. It outlives the raft log, since a backup can replace the log but does not contain
+   * these files.
+   */
   filesetsFolder: string;
 }
 
 export const layersFolderIn = (dir: string): string => join(dir, 'layers');
 
-/** Sealed LevelDBs in one folder, so that the histories are removed together with the raft log. */
+/** Keeps the raft log and the histories as encrypted LevelDBs in one folder, so that they are removed together. */
 export const levelDisk = (options: {
   dir: string;
   filesetsFolder: string;

@@ -2,14 +2,17 @@ import type { Cancel } from '../../../lib/clock.js';
 import type { MemberChange, Membership } from '../../../raft/membership.js';
 import type { RaftStatus } from '../../../raft/node-options.js';
 
-/** What the folders here need from this manager's raft member. `RaftNode` implements it; tests have less. */
+/**
+ * The part of this manager's raft member that the manager's code needs. `RaftNode` implements it; tests use smaller
+ * fakes.
+ */
 export interface GroupMember {
   status(): Pick<RaftStatus, 'id' | 'role' | 'leader' | 'commit' | 'membership' | 'peers'>;
   /** See RaftNode.readBarrier. */
   readBarrier(): Promise<void>;
 }
 
-/** Changes the group. Only the leader may call it. */
+/** Adds the methods that change the raft group. Only the leader may call them. */
 export interface GroupLeader extends GroupMember {
   readonly group: string;
   changeMembers(changes: readonly MemberChange[]): Promise<void>;

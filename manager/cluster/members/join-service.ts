@@ -3,12 +3,12 @@
  *
  * Owns: the step from a node with a manager's certificate to a learner of the group. Watches: nothing; it is called.
  * Writes: `manager_status` of the joining node, and the group.
- * Never: gives a vote (members-loop.ts does, when the new member has caught up); trusts an address that it has not
- * tried.
+ * Never: makes a member a voter (members-loop.ts does, when the new member has caught up); trusts an address that it
+ * has not tried.
  *
  * A member may return with an empty log only as a new member, after its removal was committed. Otherwise it could vote
  * twice in one term, and lack entries that it had acknowledged (raft paper, 5.2 and 5.4). Late messages from its
- * earlier life must not count as new ones either: docs/internals/raft.md, "Members that come back empty".
+ * previous incarnation must not count as new ones either: docs/internals/raft.md, "Members that come back empty".
  */
 import { assert } from '../../../lib/assert.js';
 import { messageOf, swarmError } from '../../../lib/errors.js';
@@ -37,7 +37,7 @@ interface Dependencies {
   group: GroupLeader;
   dialer: Dialer;
   log: Log;
-  /** See GrpcRaftTransport. */
+  /** Closes raft's incoming connections from this member. See GrpcRaftTransport. */
   hangUp: (id: string) => void;
 }
 
@@ -64,9 +64,9 @@ async function join(
   const { group, store } = dependencies;
   const { role, leader } = group.status();
   if (role !== 'leader') throw notLeader(managerAddr(store.view, leader));
-  await group.readBarrier(); // from here on, this store is up to date, and no other manager leads
+  await group.readBarrier(); // now the store is up to date, and no other manager leads
   const isGone = (nodeId: string): boolean => !store.view.nodes.get(nodeId);
-  // NODE_REMOVED would make it delete its log, and the group would lose its vote.
+  // NODE_REMOVED would make the caller delete its log, and the group would lose its vote.
   if (isGone(id) && isStillNeeded(id, group.status().membership, isGone))
     throw swarmError('RAFT_MEMBERS_BUSY', { why: `manager ${id} is still being removed` });
   const node = nodeToJoin(store, id);
@@ -93,22 +93,22 @@ async function admit(dependencies: Dependencies, node: Node, addr: string, signa
     throw swarmError('ROLE_REFUSED', { method: 'Membership.Join', needed_role: 'manager', id, role: node.spec.role });
   }
   await callBack(dependencies, id, addr);
-  signal.throwIfAborted(); // a caller that has given up asks again
+  signal.throwIfAborted(); // a caller that gave up will retry
   await dismissPredecessors(dependencies, id, addr);
   if (members().has(id)) await group.changeMembers([{ kind: 'remove', id }]);
   if (members().size >= limits.managers_max) {
     throw swarmError('LIMIT_REACHED', { what: 'the number of managers', limit: limits.managers_max });
   }
   await writeStatus(dependencies, id, { leader: false, reachability: 'unknown', addr });
-  hangUp(id); // in the same turn as the change, so that no message from its earlier life arrives in between
+  hangUp(id); // same tick as the change, so no message of its previous incarnation slips in
   await group.changeMembers([{ kind: 'learner', id }]);
 }
 
 /**
  * Removes lost managers at the address where `id` has just answered. Such a manager has lost its state, with its host
- * or by a new installation, and would count against the majority forever. With one voter less, the managers that answer
- * are a majority as before. Throws RAFT_MEMBERS_BUSY while the other manager is not silent: it has moved, and will soon
- * report its new address.
+ * or by a new installation, and would count against the majority forever. With one voter less, the reachable managers
+ * are still a majority. Throws RAFT_MEMBERS_BUSY while the other manager is not silent: that manager has moved, and
+ * will soon report its new address.
  */
 async function dismissPredecessors({ store, group, log }: Dependencies, id: string, addr: string): Promise<void> {
   const before = [...store.view.nodes.values()].filter(
@@ -139,8 +139,8 @@ async function noteAddress(dependencies: Dependencies, { id, manager_status }: N
 }
 
 /**
- * This write comes after the removal in the log. Once it is stored, the removal is committed, and the member may delete
- * its log.
+ * Clears the manager status of a caller that is no longer a member, and throws MANAGER_EXPELLED. This write comes after
+ * the removal in the log. So once it is stored, the removal is committed, and the caller may delete its log.
  */
 async function expel(dependencies: Dependencies, id: string): Promise<never> {
   await writeStatus(dependencies, id, null);

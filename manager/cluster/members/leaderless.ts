@@ -1,6 +1,6 @@
 /**
- * Logs that no manager leads, with the reason and what to do, and that one leads again. Without this, only commands
- * would report it.
+ * Logs when the cluster has no leader, with the reason and the remedy, and when it has one again. Without this, only
+ * commands would report the outage.
  */
 import type { Cancel } from '../../../lib/clock.js';
 import { hasCode, messageOf } from '../../../lib/errors.js';

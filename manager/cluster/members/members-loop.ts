@@ -1,15 +1,15 @@
 /**
- * The members loop: keeps the raft group in line with the nodes' roles.
+ * The leader's loop that keeps the raft group in line with the nodes' roles.
  *
- * Owns: the members of the raft group, except when one joins (join-service.ts); `manager_status` of nodes.
- * Watches: roles and removals of nodes, the group, how long its members have been silent.
+ * Owns: the members of the raft group, except when one joins (join-service.ts); `manager_status` of nodes. Watches:
+ * roles and removals of nodes, the group, how long its members have been silent.
  * Writes: one change of the group at a time; `manager_status`; hands over the leadership before the leader itself is
  * removed.
- * Never: adds a node that has not asked; checks whether the group can do without a member, which was checked on the
- * user's request.
+ * Never: adds a node that has not asked to join; checks whether the group can do without a member, which was checked on
+ * the user's request.
  *
- * `manager_status` of a node that ceases to be a manager is cleared only after its removal from the group. It comes
- * later in the log, so where it is applied, the removal was committed.
+ * `manager_status` of a node that ceases to be a manager is cleared only after its removal from the group. That write
+ * comes later in the log, so a manager that has applied it knows that the removal was committed.
  */
 import { onBeat } from '../../../lib/beats.js';
 import type { Cancel, Millis } from '../../../lib/clock.js';
@@ -21,12 +21,12 @@ import type { GroupLeader } from './group.js';
 import { isCalm, nextStep, statusChanges, type MembersFacts } from './plan.js';
 
 const KEY = 'members';
-/** Silence causes no event that could be watched. */
+/** The loop polls, since the silence of a member causes no event that could be watched. */
 const LOOK_EVERY: Millis = 250;
-/** While all members answer. It is shorter than the silence after which one is unreachable. */
+/** The interval while all members answer. It is shorter than the silence after which a member is unreachable. */
 const CALM_LOOK_EVERY: Millis = 1_000;
 
-/** The sources of the facts. */
+/** Where `readRaftGroupState` reads from. */
 export interface MembersSource {
   group: GroupLeader;
   store: Store;

@@ -18,8 +18,8 @@ import type { GroupMember } from './group.js';
 import { checkMajorityWithout } from './quorum.js';
 
 /**
- * Serves the users' requests for nodes. It writes specs, and removes nodes. The members loop turns nodes into managers
- * or workers.
+ * Handles the API requests for nodes: updates their specs, and removes nodes. The members loop (members-loop.ts) then
+ * carries out changes of role.
  */
 export class NodeApi {
   readonly #store: Store;
@@ -55,7 +55,7 @@ export class NodeApi {
     await this.#store.update((view) => {
       const stored = resolveNode(view, id);
       assertVersion(stored, request.version, 'node');
-      // Docker's clients and older commands do not know this setting, and must not reset it.
+      // Docker's clients and older versions of the CLI do not know this setting, and must not reset it.
       const down_after = wanted.down_after ?? stored.spec.down_after;
       const spec = down_after === undefined ? wanted : { ...wanted, down_after };
       const retries = retriesOfMoves(view, id);
@@ -76,8 +76,8 @@ export class NodeApi {
   }
 
   /**
-   * Removes a node permanently. Its certificate is refused from then on, or once raft no longer needs its vote.
-   * Without `force`, the node must not be ready, and must be no manager.
+   * Removes a node permanently. Its certificate is refused from then on, or once raft no longer needs its vote. Without
+   * `force`, the node must not be ready, and must not be a manager.
    *
    * A manager that the quorum needs is never removed, even with `force`: this flag already confirms that the node is a
    * manager, and is too easily typed to confirm both. To remove such a manager, demote it by force first. Throws
@@ -108,15 +108,15 @@ export class NodeApi {
 }
 
 /**
- * Two changes of role that are each allowed could together cost the quorum. So each also writes the cluster object.
- * This makes the second one fail its version check, and decide again after the first.
+ * Serializes role changes. Two that are each allowed could together cost the quorum, so each also writes the cluster
+ * object. The second then fails its version check, and is checked again after the first.
  */
 function oneRoleAtATime(view: StoreView): StoreChange[] {
   const cluster = view.cluster();
   return cluster ? [{ action: 'update', kind: 'cluster', object: cluster }] : [];
 }
 
-/** Lets a drain try the moves again that it has given up. */
+/** Clears `move_failure` on the node's running tasks, so that a drain retries the moves that it has given up. */
 const retriesOfMoves = (view: StoreView, nodeId: string): StoreChange[] =>
   [...view.tasks.byNode(nodeId)]
     .filter(({ move_failure, status }) => move_failure !== '' && status.state === 'running')

@@ -17,7 +17,7 @@ interface Options {
   store: MemoryStore;
   dialer: Dialer;
   advertiseAddr: string;
-  /** Creates a new group with this member alone. */
+  /** Whether to create a new group with this manager as its only member. */
   found: boolean;
   /** Gets this manager into an existing group. */
   admission: Admission;
@@ -38,7 +38,7 @@ export interface OpenedGroup {
 /**
  * Opens this manager's member of the raft group: in a new group, with its existing log, or, without a log, after the
  * leader has admitted it. Only the last case waits for other managers. Throws the errors of `RaftNode.open` and
- * `Admission.enter`.
+ * `RaftJoinClient.joinWithRetry`.
  */
 export async function openGroup(options: Options): Promise<OpenedGroup> {
   const { store, dialer, admission, clock, random, onFatal } = options;

@@ -18,9 +18,10 @@ interface Surroundings {
 }
 
 /**
- * A read barrier with an error that explains the problem: NOT_A_MANAGER if this manager is no longer a member, even if
- * it does not know that yet; QUORUM_LOST, with the number of managers that answer, if they are too few. If enough of
- * them answer, there will soon be a leader, and the error stays RAFT_NO_QUORUM.
+ * Waits until this manager's store has everything that is committed. If there is no leader, throws an error that
+ * explains why: NOT_A_MANAGER if this manager is no longer a member, even if it does not know that yet; QUORUM_LOST,
+ * with the number of managers that answer, if they are too few. If enough of them answer, there will soon be a leader,
+ * and the error stays RAFT_NO_QUORUM.
  */
 export async function barrier(surroundings: Surroundings): Promise<void> {
   const { group, view } = surroundings;

@@ -8,14 +8,14 @@ import type { PeerStatus } from '../../../raft/progress.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 
 /**
- * In raft's ticks of 50 ms. A manager is unreachable after 1.5 s of silence, and reachable again when it answers
- * regularly.
+ * In raft's ticks of 50 ms. A manager is unreachable after 1.5 s of silence, and reachable again when it has answered
+ * within half a second.
  */
 const SILENT_TICKS = 30;
 const HEARD_TICKS = 10;
 
 export interface MembersFacts {
-  /** The leader. */
+  /** The node id of the leader, on which this runs. */
   readonly self: string;
   readonly membership: Membership;
   readonly peers: ReadonlyMap<string, PeerStatus>;
@@ -37,7 +37,7 @@ export function nextStep(facts: MembersFacts): MembersStep | undefined {
   if (isJoint(membership)) return undefined;
   const staying = membership.members.filter((id) => isWanted(facts, id));
   const leaving = [...everybodyIn(membership)].filter((id) => !isWanted(facts, id));
-  // First a member that does not answer, since it counts against the majority. The leader itself comes last.
+  // Removes first a member that does not answer, since it counts against the majority. The leader itself comes last.
   const [first] = leaving.sort((a, b) => rank(facts, a) - rank(facts, b));
   if (first !== undefined && first !== self) return { kind: 'change', change: { kind: 'remove', id: first } };
   const level = (membership.learners ?? []).find((id) => isWanted(facts, id) && isLevel(facts, id));
@@ -46,12 +46,12 @@ export function nextStep(facts: MembersFacts): MembersStep | undefined {
   return to === undefined ? undefined : { kind: 'hand-over', to };
 }
 
-/** Whether all members answer and have the log. Then only a silence that has yet to begin can call for a step. */
+/** Whether all members answer and have the log. Then no step can be needed until a member falls silent. */
 export function isCalm(facts: MembersFacts): boolean {
   return [...facts.peers.keys()].every((id) => isLevel(facts, id));
 }
 
-/** Returns the voter that should lead instead of this one: of those that answer, the one with most of the log. */
+/** Returns the voter that should take over from this leader: the responsive one with the most of the log. */
 export function successor(facts: MembersFacts): string | undefined {
   const { self, membership, peers } = facts;
   const able = [...votersOf(membership)].filter((id) => id !== self && isWanted(facts, id) && answers(facts, id));
@@ -108,7 +108,9 @@ function reachability(
 
 export const isSilent = ({ silentTicks }: PeerStatus): boolean => silentTicks >= SILENT_TICKS;
 
-/** A new leader counts next to no silence yet, but knows nothing about the log of a member until it answers. */
+/**
+ * On a new leader, `silentTicks` starts near zero for all members. `match` is 0 until the member has really answered.
+ */
 function isHeard({ match, silentTicks }: PeerStatus): boolean {
   return match > 0 && silentTicks <= HEARD_TICKS;
 }

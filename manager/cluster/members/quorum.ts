@@ -1,4 +1,4 @@
-/** Whether the managers can do without one of them. */
+/** Checks whether the managers keep their quorum if one of them is demoted or removed. */
 import { swarmError } from '../../../lib/errors.js';
 import type { Node } from '../../../proto/types.js';
 import type { Membership } from '../../../raft/membership.js';
@@ -10,11 +10,11 @@ export interface Voter {
   readonly reachable: boolean;
 }
 
-/** The managers that would be left without one voter, when they are too few. */
+/** Why the removal of one voter would cost the quorum. The fields fill the message of QUORUM_AT_RISK. */
 export interface QuorumLoss {
   readonly total: number;
   readonly unreachable: number;
-  /** Voters without it, and how many of them answer. */
+  /** The number of voters after the removal. `left` counts those of them that are reachable. */
   readonly remaining: number;
   readonly left: number;
   readonly needed: number;
@@ -22,7 +22,7 @@ export interface QuorumLoss {
 
 export function quorumLoss(voters: readonly Voter[], without: string): QuorumLoss | undefined {
   const others = voters.filter(({ id }) => id !== without);
-  if (others.length === voters.length) return undefined; // it has no vote, so nothing depends on it
+  if (others.length === voters.length) return undefined; // not a voter, so the quorum is unaffected
   const left = others.filter(({ reachable }) => reachable).length;
   const needed = majorityOf(others.length);
   if (left >= needed) return undefined;
@@ -35,8 +35,8 @@ export function majorityOf(voters: number): number {
 }
 
 /**
- * Whether the group needs this voter, although its node was removed. That is so if the voters that stay are no majority
- * by themselves, as one of two. They could not even take it out of the group.
+ * Whether the group needs this voter, although its node was removed. That is so if the voters that stay are not a
+ * majority by themselves, such as one of two. They could not even commit this voter's removal.
  */
 export function isStillNeeded(id: string, group: Membership, isRemoved: (id: string) => boolean): boolean {
   return [group.members, group.outgoing ?? []].some(

@@ -1,12 +1,11 @@
 /**
- * Notices that this manager is no longer a member of the raft group.
+ * Detects that this manager is no longer a member of the raft group. A manager that was removed while it was down is
+ * not informed, since the leader does not send to it. Its pre-votes are ignored, and it would wait for a leader forever
+ * (raft thesis, 4.2.3).
  *
- * Owns: only that question. Watches: whether there is a leader, and whether the group in this manager's log includes
- * it.
- * Writes: nothing. Never: decides it alone: a log may be old, so it asks the present leader.
- *
- * A manager that was removed while it was away is not informed, since the leader does not send to it. Its pre-votes are
- * ignored, and it would wait for a leader forever (thesis, 4.2.3).
+ * Watches: whether there is a leader, and whether the group in this manager's log includes this manager.
+ * Writes: nothing.
+ * Never: decides by its own log alone, which may be outdated. It asks the current leader.
  */
 import { Backoff } from '../../../lib/backoff.js';
 import { onBeat } from '../../../lib/beats.js';
@@ -18,7 +17,7 @@ import { everybodyIn } from '../../../raft/membership.js';
 import type { Admission } from './admission.js';
 import type { GroupLeader, GroupMember } from './group.js';
 
-/** Longer than a successful election, which must raise no doubt. */
+/** The leader is asked after this long without one being known. It is longer than a successful election takes. */
 const DOUBT_AFTER: Millis = 2_000;
 const ASK = { first: 1_000, most: 10_000 };
 
@@ -54,7 +53,7 @@ export async function untilExpelled(options: Options): Promise<boolean> {
 
 /**
  * Checks several times. Returns true if there was no leader at any check, and at once if this manager's log shows that
- * it is out.
+ * it was removed.
  */
 async function inDoubt({ group, clock, signal }: Options): Promise<boolean> {
   const looks = 4;
@@ -66,7 +65,9 @@ async function inDoubt({ group, clock, signal }: Options): Promise<boolean> {
   return true;
 }
 
-/** Whether this manager's log shows that it is no member. That may not be committed yet. An empty log shows nothing. */
+/**
+ * Whether this manager's log shows that it is not a member. That may not be committed yet. An empty log shows nothing.
+ */
 export function isOut(group: Pick<GroupMember, 'status'>): boolean {
   const { id, membership } = group.status();
   return membership.members.length > 0 && !everybodyIn(membership).has(id);

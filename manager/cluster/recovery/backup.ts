@@ -10,8 +10,8 @@ import { checkReadable } from '../../rules/objects/levels.js';
 import { MemoryStore } from '../../store/memory-store.js';
 
 /**
- * Returns the file, with the state at the time of the call. It is sealed with the unlock key while autolock is on. Otherwise the file would reveal what the
- * disks protect.
+ * Returns the backup file, with the state at the time of the call. It is encrypted with the unlock key while autolock
+ * is on. Otherwise the file would reveal what autolock protects on the managers' disks.
  */
 export async function backupOf(store: MemoryStore, nodeId: string, clock: Clock): Promise<Pieces> {
   const { index, nodes, services, tasks, secrets, configs } = store.view;

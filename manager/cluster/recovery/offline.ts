@@ -1,7 +1,7 @@
 /**
- * Lets a cluster continue with one manager, from the log of a survivor or from a backup, while no manager runs on this
- * host. One write changes both raft's state and the cluster's objects about its managers, so a crash leaves either the
- * old or the new state.
+ * Rebuilds a cluster with a single manager, from the raft log of a surviving manager or from a backup, while no manager
+ * runs on this host. One write changes both raft's state and the cluster's objects about its managers, so a crash
+ * leaves either the old or the new state.
  */
 import { join } from 'node:path';
 import { assert, must } from '../../../lib/assert.js';
@@ -24,7 +24,7 @@ import { managerName, otherManagers, soleManager, type Survivor } from './sole-m
 import { doubtVolumes, withUnsurveyedNodes } from './volumes.js';
 
 export interface OfflineOptions {
-  /** As ManagerOptions.dir. No other process may have it open. */
+  /** The manager's data folder (ManagerOptions.dir). No other process may have it open. */
   dir: string;
   keys: ManagerKeys;
   clock: Clock;
@@ -33,7 +33,7 @@ export interface OfflineOptions {
 
 /**
  * Makes this manager the only one, with everything in its log. The others become workers. Returns the cluster, and the
- * names of those managers for display. Throws RECOVERY_NO_STATE, and the errors of the storage.
+ * names of the former managers for display. Throws RECOVERY_NO_STATE, and the errors of the storage.
  */
 export async function forceNewCluster(
   options: OfflineOptions,
@@ -56,17 +56,20 @@ export async function forceNewCluster(
   return { cluster: must(store.view.cluster(), 'the cluster'), former };
 }
 
-/** Founds the raft group of a restored cluster. `kept`: the content of the backup. Throws RAFT_GROUP_EXISTS. */
+/**
+ * Creates the raft group of a restored cluster. `restored`: a store with the content of the backup. Throws
+ * RAFT_GROUP_EXISTS.
+ */
 export const foundRestored = (options: OfflineOptions, survivor: Survivor, kept: MemoryStore): Promise<void> =>
   foundRestoredIn({ ...options, storage: storageIn(options) }, survivor, kept);
 
-/** The same in any storage. */
+/** Like `bootstrapFromBackup`, for any raft storage. */
 export async function foundRestoredIn(
   { storage, clock, random }: Pick<OfflineOptions, 'clock' | 'random'> & { storage: RaftStorage },
   survivor: Survivor,
   kept: MemoryStore,
 ): Promise<void> {
-  // There may be more than the closing transaction holds.
+  // Marks the volumes in batches first, since there may be more than fit into the recovery transaction.
   for (let rest = doubtVolumes(kept.view, clock.now()); rest.length > 0; rest = doubtVolumes(kept.view, clock.now()))
     applied(kept, fitTransaction(rest), clock);
   const { index } = kept.view;
@@ -88,8 +91,8 @@ async function replay({ snapshot, entries }: Stored, store: MemoryStore): Promis
 }
 
 /**
- * Returns the transaction that makes `survivor` the only manager. It must be applied to exactly this state of the
- * store.
+ * Applies and returns the transaction that makes `survivor` the only manager. In the log, it must follow exactly the
+ * state that the store had before.
  */
 function closing(store: MemoryStore, survivor: Survivor, clock: Clock): Uint8Array {
   const { view } = store;

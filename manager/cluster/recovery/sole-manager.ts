@@ -2,14 +2,14 @@ import { makeNode } from '../../../proto/objects.js';
 import type { Availability, Node } from '../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 
-/** The manager with which a cluster continues. */
+/** The only manager with which a cluster continues after a recovery. */
 export interface Survivor {
   nodeId: string;
   /** host:port of its cluster port, at which others reach it. */
   addr: string;
-  /** Its certificate. */
+  /** The manager's node certificate. */
   certificatePem: string;
-  /** For a node that the cluster does not know yet. A known node keeps its own. */
+  /** Only used if the node is not in the store yet. An existing node keeps its availability. */
   availability?: Availability;
 }
 

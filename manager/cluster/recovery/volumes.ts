@@ -1,4 +1,7 @@
-/** A recovered store may lack the latest moves, restores and volumes. So the nodes are asked for their copies again. */
+/**
+ * After a recovery of the managers, the store may lack the latest volumes, moves and restores. So the nodes are asked
+ * again which copies of volumes they have (a "survey").
+ */
 import type { Millis } from '../../../lib/clock.js';
 import { isAtLeast, isWanted } from '../../../model/task/state.js';
 import { activityOf } from '../../../model/volume/activity.js';
@@ -12,8 +15,9 @@ import type { StoreChange, StoreView } from '../../store/types.js';
 const RECOVERY = 'recovery of the managers';
 
 /**
- * Returns the changes that keep tasks from the volumes until then. Operations end, since one that was finished meanwhile
- * would replace newer data. They come first. Tasks that have a node but do not run yet are replaced.
+ * Returns the changes that keep tasks off the volumes until the survey is done. Operations on volumes are ended first,
+ * since an operation that had in fact finished would overwrite newer data. Tasks that have a node but do not run yet
+ * are replaced.
  */
 export function doubtVolumes(view: StoreView, now: Millis): StoreChange[] {
   const isBusy = (volume: Volume): boolean => activityOf(volume, view) !== undefined;
@@ -31,7 +35,10 @@ export function doubtVolumes(view: StoreView, now: Millis): StoreChange[] {
   return [...[...view.stackBackups.values()].flatMap(cancellation), ...volumes, ...tasks];
 }
 
-/** The leader then ends the operation, and removes the copy of a test. */
+/**
+ * Cancels a stack's backup operation. The leader then ends the operation, and removes the copy that a restore test has
+ * made.
+ */
 function cancellation(record: StackBackup): StoreChange[] {
   const { operation } = record;
   if (!operation || operation.cancelled || !stackAdmits(record, RECOVERY)) return [];
@@ -40,10 +47,13 @@ function cancellation(record: StackBackup): StoreChange[] {
   ];
 }
 
-/** Returns the cluster with all its nodes as those that may have volumes without a record. */
+/** Returns the cluster with all nodes listed as unsurveyed: each may have volumes that the store has no record of. */
 export const withUnsurveyedNodes = (cluster: Cluster, view: StoreView): Cluster =>
   tracksVolumes(cluster) ? { ...cluster, unsurveyed_nodes: [...view.nodes.values()].map(({ id }) => id) } : cluster;
 
-/** The standby may have left, or have been promoted. An epoch counts only once a disk has it. */
+/**
+ * The standby may have left, or have been promoted. The epoch is reset to that of the volume's mark, since an epoch
+ * counts only once a disk has it.
+ */
 const inDoubt = ({ standby, mark }: Volume): Volume['standby'] =>
   standby && { ...standby, phase: 'in_doubt', epoch: epochOf(mark) };

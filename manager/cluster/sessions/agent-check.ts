@@ -1,7 +1,7 @@
 /**
- * Checks every field that agents send. A node is believed only what can be true, since other nodes act on it. The table
- * has a row for every field of every message, which its types guarantee. Long texts for people are cut instead of
- * refused, since any program may write a long error. The leader compares the values with the store (claims.ts). Pure.
+ * Validates every field that agents send, since other nodes act on these values. The types guarantee that each field of
+ * each message has a rule. Long human-readable texts are truncated instead of rejected, since any program may write a
+ * long error. The leader also compares the values with the store (dispatcher/claims.ts). Pure.
  */
 import { parseTime } from '../../../lib/clock.js';
 import { cut } from '../../../lib/cut.js';
@@ -190,7 +190,7 @@ const status = fields<TaskStatus>({
   message: anything,
   err: anything,
   reason_code: word, // a newer agent may know more codes
-  awaited_services: anything, // dropped: see `bounded`
+  awaited_services: anything, // dropped by `truncateAgentTexts`
   warning: anything,
   container_status: optional(
     fields<ContainerStatus>({ container_id: orEmpty(id), pid: amount, exit_code: rule('a number', Number.isFinite) }),
@@ -239,7 +239,10 @@ const containers = all(
   ),
 );
 
-/** A manager uses a position only as far as it agrees with the store: see node-networks.ts. */
+/**
+ * The position from which the agent wants to resume its network records. A manager trusts it only as far as it agrees
+ * with the store: see networks/node-networks.ts.
+ */
 const position = fields<NetworkPosition>({ source: word, index: amount, groups: anything, network_ids: anything });
 
 const reportSize = rule(
@@ -298,14 +301,14 @@ function all<T>(...checks: Check<T>[]): Check<T> {
   };
 }
 
-/** Returns the first field with an impossible value, or undefined. */
+/** Returns the first field with an invalid value, or undefined. */
 export const agentFault = (said: AgentMessage): Fault | undefined => message(said, '');
 
 /** Returns the error that ends the node's session. */
 export const refusalFor = ({ field, value, expected }: Fault): SwarmError =>
   swarmError('INVALID_FIELD', { field, value: shown(value), expected });
 
-/** Returns the message with long texts for people cut. */
+/** Returns the message with its human-readable texts truncated. */
 export function bounded(said: AgentMessage): AgentMessage {
   const text = (long: string): string => cut(long, limits.status_text_bytes_max);
   if (said.status_report) {

@@ -10,7 +10,7 @@ import type { NetworkNews } from './networks/node-networks.js';
 
 const specCodec = codec<TaskSpecInput, TaskSpec>('TaskSpec');
 const assignmentsCodec = codec<AssignmentsInput, object>('Assignments');
-/** Size of an object besides the measured part: names, labels, times, a status. */
+/** The estimated size of an object besides its measured part: names, labels, times, a status. */
 const OTHER_BYTES = 2048;
 
 interface Objects extends DependencyChanges {
@@ -20,7 +20,10 @@ interface Objects extends DependencyChanges {
 export interface Assigned extends Objects {
   networks: NetworkNews | undefined;
 }
-/** Assignments whose `networks` are encoded fields of NetworkChanges, and whose `packed_records` are in items. */
+/**
+ * An `Assignments` message before it is encoded. `networks` holds already encoded fields of NetworkChanges, and
+ * `packed_records` the encoded items to concatenate.
+ */
 export interface Message extends Objects {
   kind: 'full' | 'increment' | 'part';
   networks?: Uint8Array[];
@@ -32,8 +35,8 @@ export interface Message extends Objects {
 
 /**
  * Networks, secrets and configs come before the tasks that use them. Tasks, secrets and configs are removed in the last
- * message. All messages of a full set except the last are of kind `part`. An increment that is too large becomes several
- * increments, and an empty one none.
+ * message. All messages of a full set except the last are of kind `part`. An increment that is too large becomes
+ * several increments, and an empty increment becomes no message.
  */
 export function messagesOf(
   kind: 'full' | 'increment',
@@ -61,7 +64,8 @@ export function messagesOf(
   }
   const lastWithNetworks = messages.at(-1);
   if (networks && lastWithNetworks) {
-    // An agent forgets its position with each message that has networks and none.
+    // The last message with networks must carry the position: an agent forgets its position with each message that has
+    // networks but no position.
     const isKnown = networks.keepsScope && messages.length === 1;
     lastWithNetworks.network_position = isKnown ? { index: networks.position.index } : networks.position;
     lastWithNetworks.needs_no_ack = kind === 'increment' && networks.onlyAdds;
@@ -77,7 +81,7 @@ export function messagesOf(
   return messages;
 }
 
-/** Returns a ManagerMessage. */
+/** Returns the encoded ManagerMessage. */
 export function encodeAssignments({ networks, packed_records, ...others }: Message, sequence: number): Buffer {
   const packed = packed_records && { packed_records: Buffer.concat(packed_records) };
   const own = assignmentsCodec.encode({ ...others, ...packed, sequence });

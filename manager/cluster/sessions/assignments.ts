@@ -10,8 +10,8 @@ export type AssignmentChange = { nodeId: string } & ({ update: Task } | { remove
 export const isAssigned = (task: Task): boolean => task.node_id !== '' && isAtLeast(task.status.state, 'assigned');
 
 /**
- * Returns the changes that agents must receive after an event. A change of status alone is not one: it came from the
- * agent, and what managers write there is for people to read.
+ * Returns the changes that agents must receive after an event. A change of the status alone is not sent: it came from
+ * the agent, and what managers write into a status is only for display.
  */
 export function assignmentChanges(event: StoreEvent): AssignmentChange[] {
   if (event.kind !== 'task') return [];

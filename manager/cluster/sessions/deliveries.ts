@@ -1,12 +1,13 @@
 /**
- * Decides when sessions get their changes. A few get them at once. Many are served in slices, and then this rests in
- * proportion to their number, so that the next message to each contains all commits of that time.
+ * Schedules the delivery of changes to sessions, in rounds. A few sessions get their changes at once. Many are served
+ * in time slices, followed by a delay in proportion to their number, so that the next message to each session batches
+ * all commits of that time.
  */
 import { atEndOfTurn, type Cancel, type Clock, type Millis } from '../../../lib/clock.js';
 
-/** Time for which a slice holds the thread. */
+/** How long a slice may block the event loop. */
 const SLICE: Millis = 10;
-/** So many messages cost less than a commit. */
+/** A round of up to this many sessions needs no delay: its messages cost less than a commit. */
 const FEW = 16;
 /** Longer than a message and its confirmation take, so that rounds leave time for other work. */
 const REST_PER_SESSION: Millis = 1;
@@ -17,10 +18,10 @@ const BUSY = { commits: 50, factor: 2 };
 export class Deliveries<Session> {
   readonly #clock: Clock;
   readonly #deliver: (session: Session) => void;
-  /** The sessions that the present round has yet to serve, and those for the next one. */
+  /** The sessions that the current round has yet to serve, and those for the next round. */
   #round = new Set<Session>();
   #next = new Set<Session>();
-  /** Set during a round and the rest after it. */
+  /** Set during a round and the delay after it. */
   #interrupt: Cancel | undefined;
   readonly #stretchMax: number;
   #stretch = 1;
@@ -28,14 +29,14 @@ export class Deliveries<Session> {
   #commits = 0;
   #limitFactor = 1;
 
-  /** While changes keep coming, each rest is twice as long as the last, up to `stretchMax` times the first. */
+  /** While changes keep coming, each delay is twice as long as the last, up to `backoffFactorMax` times the first. */
   constructor(clock: Clock, deliver: (session: Session) => void, stretchMax = 1) {
     this.#clock = clock;
     this.#stretchMax = stretchMax;
     this.#deliver = deliver;
   }
 
-  /** Notes that the session has something to get. Call `begin` afterwards. */
+  /** Queues a session that has pending changes. Call `startRound` afterwards. */
   mark(session: Session): void {
     if (!this.#round.has(session)) this.#next.add(session);
   }

@@ -20,7 +20,7 @@ export interface DependencyChanges {
   project_versions?: ProjectVersions;
 }
 
-/** The versions that one agent has been sent, by id. Reads the store only when asked for changes. */
+/** Tracks which version of each secret and config one agent has been sent. Reads the store only in `takeChanges`. */
 export class NodeDependencies {
   readonly #view: StoreView;
   readonly #nodeId: string;
@@ -91,7 +91,8 @@ export function nodesConcerned(event: StoreEvent): readonly string[] | 'all' {
   const old = event.action === 'update' ? event.old : undefined;
   const isSame = old?.node_id === task.node_id && old.spec === task.spec;
   if (isSame && needsDependencies(old) === needsDependencies(task)) return [];
-  // The end of a migration may decide which files its folders want.
+  // When a task that mounts project folders exits, such as a migration, that may decide which version of the files the
+  // folders should have.
   if (old && task.status.state !== 'shutdown' && isTerminal(task.status.state) && folderMountsOf(task.spec).length > 0)
     return 'all';
   return [task, ...(old ? [old] : [])].filter(uses).map(({ node_id }) => node_id);

@@ -1,4 +1,7 @@
-/** Brings the store's commits to the sessions that the leader has admitted. */
+/**
+ * Turns the store's commits into messages for the agent sessions that the leader has admitted: assignments, network
+ * records, the list of managers, and the rules for keeping logs.
+ */
 import type { Clock, Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import type { LogRules } from '../../../proto/gen/swarm/v1/LogRules.js';
@@ -14,7 +17,7 @@ import type { SessionNetworks } from './networks/session-networks.js';
 import type { Session } from './session.js';
 import { heartbeatPeriod } from './timing.js';
 
-/** During a large deploy, rounds of network records would otherwise take most of a manager's time. */
+/** Without backoff, rounds of network records during a large deploy would take most of a manager's time. */
 const SHARED_STRETCH = 8;
 
 export interface FeedOptions {
@@ -31,7 +34,10 @@ export class Feed {
   readonly #options: FeedOptions;
   /** By the id of the node. */
   readonly #sessions = new Map<string, Session>();
-  /** For sessions with news of their own node, and for those with only network records, which all others get too. */
+  /**
+   * One scheduler is for sessions with changes of their own node. The other is for sessions with only network records,
+   * which all nodes share.
+   */
   readonly #own: Deliveries<Session>;
   readonly #shared: Deliveries<Session>;
   /** Sessions that get a `welcome`, the list of managers, or the rules for logs, with their next delivery. */
@@ -70,7 +76,7 @@ export class Feed {
     this.#toList.delete(session);
     this.#toRule.delete(session);
   }
-  /** Sends what the session has noted, soon. */
+  /** Schedules the delivery of the session's pending changes. */
   send(session: Session): void {
     this.#own.mark(session);
     this.#own.begin();
@@ -154,13 +160,16 @@ export class Feed {
 }
 
 /**
- * Whether a leader has given up the node without knowing of this session. Only a new hello makes it ready again, which
- * a node that leaves must not send.
+ * Whether a leader has marked the node down without knowing of this session. Only a new hello makes the node ready
+ * again, which a node that is leaving must not send.
  */
 const wentDown = (before: Node, { status }: Node): boolean =>
   before.status.state !== 'down' && status.state === 'down' && !status.has_left;
 
-/** `before`: the last result. A removed service stays in it while it has tasks, so that their last lines are not kept. */
+/**
+ * `previous`: the last result. A removed service stays in `unkept_service_ids` while it has tasks, so that their last
+ * lines are not kept.
+ */
 function logRules(view: StoreView, before: LogRules | undefined): LogRules {
   const cluster = view.cluster();
   const off = [...view.services.values()].filter(({ spec }) => spec.keep_logs_off).map(({ id }) => id);

@@ -1,4 +1,4 @@
-/** What an agent is told about its session, the managers and its own node. Pure. */
+/** Builds the messages that tell an agent about its session, the managers and its own node. Pure. */
 import { must } from '../../../lib/assert.js';
 import { millisToNanos, type Millis } from '../../../lib/clock.js';
 import { isReader } from '../../../model/node/readers.js';
@@ -15,7 +15,7 @@ import { connectPatience, heartbeatPeriod, returnWithin } from './timing.js';
  * and the node's new session some more.
  */
 const RENEWAL_MS: Millis = 20;
-/** What agents cannot expect of a manager of an earlier version. */
+/** Capabilities that managers of earlier versions lack. */
 const ABILITIES = { answers_heartbeats: true, confirms_withdrawals: true, takes_samples: true };
 
 export const welcome = (sessionId: string, view: StoreView): ManagerMessageInput => ({
@@ -37,9 +37,11 @@ export function managerList(nodeId: string, addrs: string[], view: StoreView): M
   return { managers: { addrs, ...own, roots, roots_within } };
 }
 
-/** Whether the change of a node changes its list. */
+/** Whether a change of a node affects the message that `buildManagerListMessage` builds for it. */
 export const changesList = (before: Node, now: Node): boolean =>
   roleOf(before) !== roleOf(now) || noticeFor(before) !== noticeFor(now) || isReader(before) !== isReader(now);
 
-/** Returns the message that the administrator of a working node should see. The node shows it too. */
+/**
+ * Returns the status message that the node's administrator should see although the node works. The node shows it too.
+ */
 const noticeFor = ({ status }: Node): string => (nodeReason(status) === 'copied' ? status.message : '');

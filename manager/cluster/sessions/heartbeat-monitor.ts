@@ -5,13 +5,13 @@ export interface HeartbeatMonitorOptions {
   clock: Clock;
   /** Must send the peer something that its kernel has to acknowledge. */
   ping: (id: string) => void;
-  /** See TcpConnection. */
+  /** Whether the peer's kernel still acknowledges what is sent. See TcpConnection. */
   isHostResponsive: (id: string) => Promise<boolean>;
   /** Called once when the peer has been silent for its grace period, but its host answers. */
   onSilent: (id: string) => void;
-  /** Called when such a peer is heard again. */
+  /** Called when a silent peer sends a heartbeat again. */
   onRecovered: (id: string) => void;
-  /** Called when the connection is of no more use. The peer is no longer watched. */
+  /** Called when the peer's host is gone, or the peer has been silent for too long. The peer is no longer watched. */
   onLost: (id: string, why: { isHostGone: boolean }) => void;
 }
 
@@ -27,7 +27,7 @@ interface Peer {
 
 /** The ping precedes the end of the grace period by this much, so that the kernel can retransmit it twice. */
 const PING_LEAD: Millis = 1_250;
-/** Time to read what has arrived while the timer was due. */
+/** Extra time to read messages that arrived just as the timer fired. */
 const READ_TIME: Millis = 50;
 /** After a longer stall of this process, its peers may be waiting for an answer, so their silence starts anew. */
 const STALL_MIN: Millis = 1_000;
@@ -36,8 +36,8 @@ const CHECKS_PER_GRACE = 5;
 
 /**
  * Watches the heartbeats on open connections: the sessions of agents, or the links of managers. A silent peer keeps its
- * connection while its host answers. A heartbeat costs no timer. Time by which this process is late does not count,
- * since timers fire before waiting messages are read.
+ * connection while its host answers. Recording a heartbeat does not reset a timer, so it is cheap. Time by which this
+ * process is late does not count, since timers fire before waiting messages are read.
  */
 export class HeartbeatMonitor {
   readonly #options: HeartbeatMonitorOptions;

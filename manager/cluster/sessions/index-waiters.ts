@@ -1,6 +1,6 @@
 import type { Cancel } from '../../../lib/clock.js';
 
-/** Calls that wait until this manager has applied the log up to an index that the leader has named. */
+/** Runs callbacks once this manager has applied the raft log up to a given index. */
 export class IndexWaiters {
   readonly #waiting = new Set<{ index: number; then: () => void }>();
   #index = 0;
@@ -8,7 +8,7 @@ export class IndexWaiters {
   get index(): number {
     return this.#index;
   }
-  /** Calls `then` at once if the index is reached already. */
+  /** Calls `callback` at once if the index is reached already. */
   when(index: number, then: () => void): Cancel {
     const waiter = { index, then };
     if (index <= this.#index) then();

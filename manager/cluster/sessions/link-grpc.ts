@@ -1,6 +1,7 @@
 /**
- * A link over a gRPC stream. The messages of one turn of the event loop travel together, and so do all that come during
- * a write. gRPC needs a turn for each write, so small ones that wait in line would delay a busy manager's beats.
+ * Implements a link (the message channel between a manager and the leader) over a gRPC stream. The messages of one turn
+ * of the event loop are sent as one batch, and so are all that come during a write. gRPC needs a turn for each write,
+ * so many small writes would delay a busy manager's heartbeats.
  */
 import { atEndOfTurn } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -9,7 +10,7 @@ import type { RelayBatch } from '../../../proto/gen/swarm/v1/RelayBatch.js';
 import type { Codec } from '../../../proto/messages.js';
 import type { Link, LinkEvents } from './link.js';
 
-/** What both ends of the stream have. */
+/** The methods that the client and the server end of the stream have in common. */
 export interface BatchStream {
   write(batch: RelayBatch, written: () => void): unknown;
   on(event: 'data', listener: (batch: RelayBatch) => void): unknown;
@@ -35,7 +36,7 @@ export class StreamLink<Out extends object, In extends object> implements Link<O
     this.#options = options;
   }
 
-  /** Begins to read. */
+  /** Starts to pass the stream's messages to `events`. */
   listen(events: LinkEvents<In>): void {
     const { stream, received } = this.#options;
     this.#events = events;
@@ -43,7 +44,7 @@ export class StreamLink<Out extends object, In extends object> implements Link<O
       for (const bytes of messages) if (!this.#isOver) events.onMessage(received.decode(bytes));
     });
   }
-  /** The stream has ended. */
+  /** Must be called when the stream has ended. */
   ended(error: Error): void {
     if (this.#isOver) return;
     this.#isOver = true;

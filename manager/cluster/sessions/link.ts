@@ -1,8 +1,11 @@
-/** The connection between a manager's sessions and the leader (proto/relay.proto). The leader has one to itself. */
+/**
+ * A link is the message channel over which a manager relays its agents' sessions to the leader (proto/relay.proto). The
+ * leader has an in-process link to itself.
+ */
 import type { FromLeader } from '../../../proto/gen/swarm/v1/FromLeader.js';
 import type { ToLeader } from '../../../proto/gen/swarm/v1/ToLeader.js';
 
-/** One end of a connection. Messages arrive in order, and never during the call that sends them. */
+/** One end of a link. Messages arrive in order, and never during the call that sends them. */
 export interface Link<Message> {
   send(message: Message): void;
   /**
@@ -20,14 +23,14 @@ export interface LinkEvents<Message> {
 
 /** Opens a link to the leader. */
 export type Dial = (events: LinkEvents<FromLeader>) => Link<ToLeader>;
-/** The leader's side: takes a new link. */
+/** The leader's side: accepts a new link. */
 export type Accept = (link: Link<FromLeader>) => LinkEvents<ToLeader>;
 
-/** A message with all its fields, as if it had been decoded. */
+/** Fills in the default values, as if the message had been decoded. */
 export const toLeader = (message: Partial<ToLeader>): ToLeader => ({ node_id: '', session_id: '', ...message });
 export const fromLeader = (message: Partial<FromLeader>): FromLeader => ({ session_id: '', ...message });
 
-/** Links two parts of one process. */
+/** Returns a dialer for a link whose two ends are in this process. */
 export function dialHere(accept: Accept): Dial {
   return (near) => {
     const closed = { near: false, far: false };

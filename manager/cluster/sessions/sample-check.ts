@@ -1,4 +1,4 @@
-/** The valid values of a sample's fields. Pure. */
+/** Validation rules for the resource usage samples that agents send. Pure. */
 import { limits } from '../../../lib/limits.js';
 import { anything, fields, id, list, optional, rule } from '../../../proto/check.js';
 import type { AnonymousVolume } from '../../../proto/gen/swarm/v1/AnonymousVolume.js';
@@ -11,7 +11,7 @@ import type { TaskSample } from '../../../proto/gen/swarm/v1/TaskSample.js';
 import type { Use } from '../../../proto/gen/swarm/v1/Use.js';
 import type { WrittenVolumes } from '../../../proto/gen/swarm/v1/WrittenVolumes.js';
 
-/** That of Linux. */
+/** Linux's limit for a path. */
 const PATH_MAX = 4096;
 /** Above any size that a kernel reports, and low enough that sums stay finite in 32 bits. */
 const amount = rule('a number from 0 to 10^30', (n: number) => n >= 0 && n <= 1e30);

@@ -11,8 +11,8 @@ import type { AgentSession, Arrival, Sessions } from './sessions.js';
 type SessionCall = Parameters<DispatcherHandlers['Session']>[0];
 
 /**
- * Binds the sessions to the RPC that agents call. `addrOf`: returns a node's address if it is known from a better source
- * than the connection.
+ * Binds the sessions to the RPC that agents call. `findKnownAddr` returns a node's address if it is known from a better
+ * source than the connection.
  */
 export function sessionHandler(
   sessions: Sessions,
@@ -42,7 +42,7 @@ export function sessionHandler(
     void sessions.ready(signal).then(() => {
       if (signal.aborted) return;
       const start = startFromMetadata(call.metadata);
-      // A copy of a manager has its own address, not that of the original.
+      // A cloned manager has its own address, not that of the original.
       const addr = start?.isCopy ? undefined : addrOf(caller.nodeId);
       const node = {
         id: caller.nodeId,

@@ -14,7 +14,7 @@ import type { NodeNetworks } from './networks/node-networks.js';
 export const managerMessages = codec<ManagerMessageInput, object>('ManagerMessage');
 
 export interface Wire {
-  /** Takes an encoded ManagerMessage. Returns false when the stream's buffer is full, until `drained`. */
+  /** Takes an encoded ManagerMessage. Returns false when the stream's buffer is full, until `handleDrain` is called. */
   send: (message: Buffer) => boolean;
   close: (error?: Error) => void;
   connection?: TcpConnection | undefined;
@@ -29,14 +29,15 @@ interface Options {
 }
 
 /**
- * Messages on their way to one agent. While the agent does not read, changes wait here, and a later change of a task
- * replaces an earlier one. If too many wait, the session ends, and the agent reconnects and gets a full set.
+ * The sending side of one agent's session. The agent first gets the full set of its assignments, and then increments.
+ * While the agent does not read, changes wait here, and a later change of a task replaces an earlier one. If too many
+ * wait, the session ends, and the agent reconnects and gets a new full set.
  */
 export class Session {
   readonly id: string;
   readonly nodeId: string;
   readonly networks: NodeNetworks;
-  /** How many of its network changes the agent has in force. */
+  /** Tracks which network changes the agent has applied. */
   readonly progress = new NetworkProgress();
   readonly #wire: Wire;
   readonly #dependencies: NodeDependencies;
@@ -100,7 +101,7 @@ export class Session {
     return (await this.#wire.connection?.isHostResponsive()) === true;
   }
 
-  /** Sends a message, ahead of the changes that are only recorded. */
+  /** Sends a message, ahead of the recorded changes that are not flushed yet. */
   send(message: ManagerMessageInput | Buffer): void {
     if (this.#isOver) return;
     const bytes = Buffer.isBuffer(message) ? message : managerMessages.encode(message);
@@ -112,7 +113,7 @@ export class Session {
     for (const bytes of this.#waiting.splice(0)) this.send(bytes);
     this.flush();
   }
-  /** Sends the recorded changes, if the agent reads. */
+  /** Sends the recorded changes, unless the stream's buffer is full. */
   flush(): void {
     if (this.#isOver || !this.isStarted) return;
     const changes = this.#updates.size + this.#removes.size;

@@ -1,8 +1,9 @@
 /**
- * The sessions of the agents that have connected to this manager, whether it leads or not.
+ * The sessions of the agents that have connected to this manager, whether it leads or not. The manager sends
+ * assignments from its own store, and relays everything else to the leader over one stream, its link.
  *
- * Owns: these sessions. Watches: every commit of its own store; the agents' heartbeats; the link to the leader.
- * Writes: assignments to the agents; to the leader, whatever must be decided or stored.
+ * Owns: these sessions. Watches: every commit of its own store; the agents' heartbeats; the link to the leader. Writes:
+ * assignments to the agents; to the leader, whatever must be decided or stored.
  * Never: writes to the store; decides that a node is down; sends tasks before the leader has admitted the session, and
  * this store has everything that the leader had then.
  */
@@ -52,10 +53,12 @@ export interface SessionsOptions {
   leader: () => LeaderRoute | undefined;
   /** Returns host:port of the leader. Undefined if there is none, or if it is this manager. */
   leaderAddr: () => string | undefined;
-  /** Returns by how much the managers are late at present, beyond the usual delay. */
+  /** Returns how late the managers' timers currently are, beyond the usual delay. */
   delay: () => Millis;
   probeHost: (addr: string) => Promise<HostProbeResult>;
-  /** See NetworkPosition.source. */
+  /**
+   * Names the raft group and the manager's version. An agent can only resume its network records from the same source.
+   */
   source: string;
 }
 
@@ -63,13 +66,15 @@ export interface SessionsOptions {
 export interface Arrival {
   id: string;
   addr: string;
-  /** The name of its daemon's start. Undefined for daemons of earlier versions. */
+  /**
+   * The incarnation id of the node's daemon, which changes with each start. Undefined for daemons of earlier versions.
+   */
   start?: string | undefined;
-  /** A leader has refused it as a copy. */
+  /** A leader has refused this machine as a clone of the node. */
   isCopy?: boolean;
 }
 
-/** One agent's stream, as the transport uses it. */
+/** The callbacks that the transport calls for one agent's stream. */
 export interface AgentSession {
   receive(message: AgentMessage): void;
   /** The stream accepts messages again, after a `send` that returned false. */
@@ -82,7 +87,7 @@ export interface AgentSession {
 interface SessionEntry {
   session: Session;
   node: Arrival;
-  /** Undefined before the hello. */
+  /** What the leader is told about the session's start. Undefined before the agent's hello. */
   arrival?: SessionArrival;
   farewell?: Farewell;
   /** The heartbeat period of its last welcome. */
@@ -167,7 +172,7 @@ export class Sessions {
   leaderChanged(): void {
     this.#uplink.leaderChanged();
   }
-  /** What all nodes must know about networks, by this manager's store. */
+  /** The network records that nodes need, derived from this manager's store. */
   get projection(): NetworkProjection {
     return this.#networks.projection;
   }
@@ -182,7 +187,7 @@ export class Sessions {
   ready(signal: AbortSignal): Promise<void> {
     return this.#uplink.settled(signal);
   }
-  /** Takes an agent's stream. Throws LIMIT_REACHED, and RAFT_NOT_LEADER without a link to the leader. */
+  /** Accepts an agent's stream. Throws LIMIT_REACHED, and RAFT_NOT_LEADER without a link to the leader. */
   open(node: Arrival, wire: Wire): AgentSession {
     const { store, random, delay, leaderAddr } = this.#options;
     if (!this.#uplink.works) throw noLink(leaderAddr());
@@ -213,7 +218,9 @@ export class Sessions {
     };
   }
 
-  /** Sends a message to a node, after its changes. Returns false if the node has no session with this manager. */
+  /**
+   * Sends a message to a node, after its pending changes. Returns false if the node has no session with this manager.
+   */
   sendTo(nodeId: string, message: ManagerMessageInput): boolean {
     const session = this.#feed.sessionOf(nodeId);
     if (!session?.isStarted) return false;
@@ -261,7 +268,9 @@ export class Sessions {
     const delay = Math.round(this.#options.delay());
     session.send(delay === 0 ? PUNCTUAL_HEARTBEAT : { heartbeat: { delay } });
   }
-  /** How long the leader takes to answer says nothing about the node, so it is not watched meanwhile. */
+  /**
+   * The node's heartbeats are not watched until the leader has answered, since that delay says nothing about the node.
+   */
   #handleHello(entry: SessionEntry, hello: AgentHello): void {
     const { session, node } = entry;
     const { addr, start = '', isCopy = false } = node;
@@ -311,7 +320,7 @@ export class Sessions {
     this.#applied.reached(commit.index);
   }
 
-  /** The leader first learns how many others are late: if many are, the fault may be with the managers. */
+  /** The leader first learns how many other sessions are late: if many are, the fault may be with the managers. */
   #endSilent(entry: SessionEntry, isHostGone: boolean): void {
     this.#uplink.beat();
     if (isHostGone) entry.departure = { cause: 'silent', detail: '', closed_by_host: false };
@@ -337,7 +346,7 @@ function noLink(leader: string | undefined): SwarmError {
   return swarmError('RAFT_NOT_LEADER', { hint: `, and has no link to the leader at ${leader}` }, { leader });
 }
 
-/** A leader of a later version may name a code that this one lacks. */
+/** A leader of a later version may name a code that this version does not know. */
 function errorOf({ code, text, manager }: SessionEnd): SwarmError {
   return new SwarmError(isErrorCode(code) ? code : 'SESSION_RENEWED', text, manager === '' ? {} : { leader: manager });
 }

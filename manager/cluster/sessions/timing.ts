@@ -1,4 +1,7 @@
-/** The times by which managers and the leader judge silence. */
+/**
+ * Heartbeat periods and timeouts of agent sessions, and of the managers' links to the leader. They grow with the size
+ * of the cluster and the load of the managers.
+ */
 import { nanosToMillis, type Millis } from '../../../lib/clock.js';
 import { HEARTBEAT_BUDGET_LEVEL } from '../../../model/features/table.js';
 import { clusterLevel } from '../../rules/objects/levels.js';
@@ -18,18 +21,23 @@ const LEGACY_SCALING = { nodes: 200, max: 10_000 };
  */
 const GRACE_PERIODS = 2.5;
 
-/** Each further such number of nodes gives a connection another second: those of a lost manager come all at once. */
+/**
+ * The connect timeout grows by one second per this many nodes, since the agents of a lost manager all reconnect at
+ * once.
+ */
 const NODES_PER_SECOND = 500;
 
-/** Each node of the cluster gives the agents of a lost manager this much time to come back. */
+/** The agents of a lost manager spread their reconnects over this much time per node of the cluster. */
 const RETURN_PER_NODE: Millis = 2.5;
-/** The agents of a smaller cluster come at once. */
+/** In a smaller cluster, they all reconnect at once. */
 const CROWD = 50;
 
-/** Each such delay of the managers adds the usual time once more to a timeout, up to a limit. */
+/**
+ * For each `delay` ms that the managers are late, a timeout grows by its normal length, up to `max` times that length.
+ */
 const SLOWDOWN = { delay: 100, max: 20 };
 
-/** Time between two beats of a manager to the leader. */
+/** The time between two heartbeats from a manager to the leader. */
 export const RELAY_BEAT: Millis = 500;
 /** The agents of a manager that is silent for this long must find another. */
 export const RELAY_GRACE: Millis = 2_500;
@@ -66,7 +74,7 @@ export const connectPatience = (view: StoreView): Millis =>
 
 /**
  * The time over which the agents of a lost manager spread their new connections. All at once, their handshakes would
- * hold up the election and the first writes. It leaves a node most of its grace.
+ * hold up the election and the first writes. The window leaves a node most of its grace period.
  */
 export const returnWithin = (view: StoreView): Millis =>
   view.nodes.size < CROWD ? 0 : Math.min(view.nodes.size * RETURN_PER_NODE, heartbeatPeriod(view));
@@ -77,11 +85,13 @@ export const returnWithin = (view: StoreView): Millis =>
  */
 export const computeSlowdown = (delay: Millis): number => Math.min(SLOWDOWN.max, 1 + delay / SLOWDOWN.delay);
 
-/** How long a node may be silent. `delay`: by how much the managers are late, since nodes have to wait for them. */
+/**
+ * How long a node may be silent. `delay`: how late the managers are, which counts since nodes have to wait for them.
+ */
 export const graceOf = (period: Millis, delay: Millis): Millis => GRACE_PERIODS * period + 2 * delay;
 
 /**
- * A manager that has no leader for this long, or whose store stands still, sends its agents to the others. In a large
- * cluster, the cause is usually a busy leader, and their new connections would slow it down further.
+ * A manager that has no leader for this long, or whose store does not advance, sends its agents to the others. In a
+ * large cluster, the cause is usually a busy leader, and their new connections would slow it down further.
  */
 export const relayPatience = (period: Millis): Millis => Math.max(RELAY_PATIENCE_MIN, SEARCH_PERIODS * period);

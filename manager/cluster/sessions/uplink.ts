@@ -1,7 +1,8 @@
 /**
- * Keeps this manager's link to the leader, and decides whether the manager may serve agents. It may while a leader
- * answers its beats, and its store follows the leader's. It also may for some seconds after that, so that sessions
- * outlive an election, and for much longer if the managers are only late, so that no other would serve the agents better.
+ * Maintains this manager's link (its stream to the leader), and decides whether the manager may serve agents. It may
+ * while a leader answers its heartbeats, and its store follows the leader's. It also may for some seconds after that,
+ * so that sessions survive an election, and for much longer if the managers are just overloaded, since no other manager
+ * would serve the agents better.
  */
 import { Backoff } from '../../../lib/backoff.js';
 import { onBeat } from '../../../lib/beats.js';
@@ -17,12 +18,12 @@ import { toLeader, type Dial, type Link } from './link.js';
 import { computeSlowdown, RELAY_BEAT, relayPatience } from './timing.js';
 
 const BEATS_PER_PROBE = 4;
-/** A new leader takes links only once it has applied its log, which follows the election within milliseconds. */
+/** A new leader accepts links only once it has applied its log, which follows the election within milliseconds. */
 const REDIAL = { first: 20, most: 2_000 };
 
-/** A leader as this manager reaches it. */
+/** How this manager reaches a leader. */
 export interface LeaderRoute {
-  /** Differs between leaders. */
+  /** Identifies the leader. */
   name: string;
   isHere: boolean;
   dial: Dial;
@@ -35,19 +36,19 @@ export interface UplinkOptions {
   applied: IndexWaiters;
   /** Returns undefined while there is no leader. */
   leader: () => LeaderRoute | undefined;
-  /** Returns by how much the managers are late at present, beyond the usual delay. */
+  /** Returns how late the managers' timers currently are, beyond the usual delay. */
   delay: () => Millis;
-  /** Returns the time between two heartbeats that agents are told. */
+  /** Returns the heartbeat period that agents are given. */
   period: () => Millis;
   /**
    * Returns the longest time that a new agent waits for a link. An election takes less, and a manager that is cut off
-   * from the others must not hold an agent for longer than a dead one.
+   * from the others must not hold an agent for longer than a dead manager would.
    */
   arrivalWait: () => Millis;
   /** Returns whether the hosts of a majority of the managers, this one included, have their cluster ports open. */
   probeQuorum: () => Promise<boolean>;
   lateSessions: () => number;
-  /** Called when a link begins to work. Its leader knows nothing of this manager's sessions. */
+  /** Called when a link is established. The leader then knows nothing of this manager's sessions. */
   onLinked: () => void;
   onMessage: (message: FromLeader) => void;
   /** Called when this manager must no longer serve agents. */
@@ -58,7 +59,7 @@ interface Current {
   leader: string;
   link: Link<ToLeader>;
   works: boolean;
-  /** Ends the wait for the index of the last beat. */
+  /** Cancels the wait for the store index that the leader named in its last heartbeat. */
   stopWaiting: Cancel | undefined;
 }
 
@@ -68,11 +69,11 @@ export class Uplink {
   readonly #arrivals = new Set<() => void>();
   #current: Current | undefined;
   #lastDialled: string | undefined;
-  /** Time is counted in beats, so a manager that stood still does not blame the leader. */
+  /** Time is counted in heartbeats, so a manager that was stalled itself does not blame the leader. */
   #unanswered = 0;
-  /** The leader is of a version that serves all agents itself, or does not count this manager as one. */
+  /** The leader is of a version that serves all agents itself, or does not count this manager as a manager. */
   #isRefused = false;
-  /** By the last probe, while there is no leader. */
+  /** Whether the last probe reached no majority of the managers. Only set while there is no leader. */
   #isCutOff = false;
   #isStarted = false;
   #stopBeating: Cancel = () => undefined;
@@ -98,21 +99,21 @@ export class Uplink {
   get works(): boolean {
     return this.#current?.works ?? false;
   }
-  /** The message is lost unless the link works. */
+  /** The message is dropped unless the link is established. */
   send(message: Partial<ToLeader>): void {
     if (this.#current?.works) this.#current.link.send(toLeader(message));
   }
-  /** Tells the leader at once how many sessions are late. */
+  /** Sends a heartbeat, which also tells the leader how many sessions are late. */
   beat(): void {
     this.#current?.link.send(toLeader({ beat: { late_sessions: this.#options.lateSessions() } }));
   }
 
-  /** A link stays while no leader is known: this manager may only have missed the heartbeats of raft. */
+  /** The link is kept while no leader is known: this manager may only have missed raft's heartbeats. */
   leaderChanged(): void {
     const leader = this.#isStarted ? this.#options.leader() : undefined;
     if (!leader || leader.name === this.#current?.leader) return;
     this.#isRefused = false;
-    this.#unanswered = 0; // a new leader gives all nodes their full time
+    this.#unanswered = 0; // a new leader restarts all timeouts
     this.#backoff.reset();
     const isElected = this.#lastDialled !== undefined && this.#lastDialled !== leader.name;
     if (!isElected || leader.isHere) return this.#dial();
@@ -121,8 +122,8 @@ export class Uplink {
   }
 
   /**
-   * Resolves when the link works, when it will not soon, or when the caller has left. One answer at the end of an
-   * election costs less than agents that retry, each time over a new connection.
+   * Resolves when the link is established, when it will not be soon, or when `signal` is aborted. Holding an agent
+   * until the end of an election costs less than retries, each over a new connection.
    */
   async settled(signal: AbortSignal): Promise<void> {
     if (this.works || this.#isRefused || signal.aborted) return;
@@ -178,8 +179,9 @@ export class Uplink {
   }
 
   /**
-   * An answer counts once this manager has what the leader had, or gets closer to it. Otherwise its agents would get
-   * nothing new. It keeps them while it is only slow, since their new connections would slow down the others too.
+   * A response counts once this manager's store has reached the leader's index, or has advanced toward it. Otherwise
+   * its agents would get nothing new. A manager that is only slow keeps its agents, since their new connections would
+   * slow down the other managers too.
    */
   #answered(current: Current, index: number): void {
     if (current.stopWaiting) return;
@@ -213,14 +215,20 @@ export class Uplink {
       this.#answerArrivals();
     });
   }
-  /** Tells a slow election from one that this manager is cut off from. That matters only while it is late. */
+  /**
+   * Distinguishes a slow election from a partition that cuts this manager off. That matters only while this manager is
+   * late.
+   */
   #checkQuorum(): void {
     const { leader, delay, probeQuorum } = this.#options;
     if (leader()) this.#isCutOff = false;
     else if (delay() > 0 && this.#unanswered % BEATS_PER_PROBE === 1)
       void probeQuorum().then((isReachable) => (this.#isCutOff = !isReachable));
   }
-  /** Unless this manager is cut off, a leader learns its delay from raft, and waits as much longer for its nodes. */
+  /**
+   * The factor by which timeouts grow. Unless this manager is cut off, a leader learns this manager's delay through
+   * raft, and extends the timeouts of its nodes equally.
+   */
   get #slowdown(): number {
     return this.#isCutOff ? 1 : computeSlowdown(this.#options.delay());
   }

@@ -1,4 +1,7 @@
-/** Whether a volume can be backed up now, and how. Pure. */
+/**
+ * Decides whether a volume can be backed up now, and how. Backups read the volume's "true copy", the authoritative one.
+ * Pure.
+ */
 import { nanosToMillis, type Millis } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -24,7 +27,10 @@ import { ownRepository } from './repository.js';
 export interface BackupPlan {
   policy: BackupPolicy;
   repository: Repository;
-  /** What the first pass stores. With `stop`, a second one follows, during which no command can run. */
+  /**
+   * What the first pass stores. With the method `stop`, a second pass follows while the tasks are stopped, so no
+   * command can run during it.
+   */
   pass: { source: BackupSource; before?: ContainerCommand; after?: ContainerCommand };
 }
 
@@ -48,8 +54,9 @@ export function planBackup(view: StoreView, volume: Volume): BackupPlan {
 }
 
 /**
- * Returns the volume as a set backs it up. A stopped service can run no dump or hook, and must not fail the whole set.
- * Its files are at rest, so they are stored. A database's WAL archive has no place for such a backup.
+ * Returns the volume with the policy that applies in a backup set (the backup of a whole stack). A stopped service can
+ * run no dump or hook, and must not fail the whole set. Its files are at rest, so they are stored instead. Databases
+ * with a WAL archive are exempt, since the archive cannot use such a backup.
  */
 export function asPartOfSet(view: StoreView, volume: Volume): Volume {
   const { backup } = volume.policy;
@@ -69,13 +76,16 @@ export function canBackUp(view: StoreView, volume: Volume): boolean {
   }
 }
 
-/** Throws BACKUP_IMPOSSIBLE if a pause would become an outage. */
+/** Throws BACKUP_IMPOSSIBLE if the volume's tasks could not start again, so that a pause would become an outage. */
 export function checkStoppable(view: StoreView, volume: Volume): void {
   const why = whyNoRestart(view, volume);
   if (why !== undefined) throw impossible(volume, why);
 }
 
-/** A backup of other data than the true one would be the one that a restore chooses, and would push out good ones. */
+/**
+ * Returns why the true copy may not have the right data. A backup of wrong data would be chosen by the next restore,
+ * and would make good backups expire.
+ */
 function whyNotTheData(view: StoreView, volume: Volume): string | undefined {
   const { has_driver, has_data, survey, missing, node_id, copies, backup_status: status } = volume;
   if (has_driver) return 'it was created with a driver or options, so back it up where its data is stored';
@@ -84,7 +94,7 @@ function whyNotTheData(view: StoreView, volume: Volume): string | undefined {
   if (!isUp(view, node_id)) return `its node ${shownNode(view, node_id)} is not ready`;
   if (missing !== 'present')
     return `its data is missing on ${shownNode(view, node_id)}. "swarm status" says what to do`;
-  // Other splits leave no doubt that the true copy continues what was backed up.
+  // With the other causes of a split (diverged) copy, the true copy certainly continues the data that was backed up.
   const split = copies.find(
     ({ state, cause, since }) =>
       state === 'split' && ['forked', 'guessed'].includes(cause) && since > status.last_good_at,
@@ -140,7 +150,7 @@ function runnerOf(view: StoreView, volume: Volume, { service }: BackupPolicy): T
 
 const impossible = ({ name }: Volume, why: string): Error => swarmError('BACKUP_IMPOSSIBLE', { name, why });
 
-/** For volumes that are backed up as of one moment. */
+/** Previews the backup of volumes that are backed up as of the same moment. */
 export function previewBackupTo(view: StoreView, target: string, volumes: readonly Volume[]): BackupPreview {
   const stopping = volumes.filter(({ policy: { backup } }) => backup && methodOf(backup).stopsTasks);
   return {

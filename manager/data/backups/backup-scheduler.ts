@@ -1,9 +1,9 @@
 /**
- * The backup scheduler: requests the backups of volumes, and the tests of their restores, at their times.
+ * The backup scheduler: requests the backups of volumes, and their restore tests, when they are due.
  *
- * - Owns: `last_turn` and `test_turn` of a volume.
+ * - Owns: `last_turn` and `test_turn` of a volume (the last scheduled times that were handled).
  * - Watches: volumes with a schedule; their nodes.
- * - Writes: these fields; the request for a backup or a test; the end of a test that keeps a backup waiting.
+ * - Writes: these fields; the request for a backup or a test; the cancellation of a test that blocks a backup.
  * - Never: has a timer for a volume without a schedule; runs a backup, which volumes/operations.ts does.
  */
 import { newId } from '../../../lib/id.js';
@@ -16,7 +16,7 @@ import { followTests, hasTests } from './test-schedule.js';
 
 const isFollowed = (volume: Volume): boolean => isScheduled(volume) || hasTests(volume);
 
-/** Its keys are ids of volumes. */
+/** The loop's keys are volume ids. */
 export class BackupScheduler extends KeyedLoop {
   readonly name = 'backup-scheduler';
 

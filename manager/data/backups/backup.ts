@@ -1,4 +1,7 @@
-/** The procedure that backs up one volume. */
+/**
+ * The procedure that backs up one volume. With the method `stop`, a first pass runs beside the tasks, and a second pass
+ * stores the changes during a "hold", which stops the tasks. A snapshot only counts once the leader has confirmed it.
+ */
 import { inTime } from '../../../lib/within.js';
 import { methodOf } from '../../../model/volume/methods/table.js';
 import { shortSnapshot, suspectSizes } from '../../../model/volume/suspect.js';
@@ -22,7 +25,8 @@ async function backUp(run: Run, callNode: CallNode): Promise<Outcome> {
   const confirmed = await inTime(clock, timeLimit('backup', timeoutOf(policy), run.signal), async (signal) => {
     await backup.firstPass(signal);
     if (methodOf(policy).stopsTasks) {
-      // A user who asks for a backup is told its downtime, and may need that of a broken store's last member.
+      // Only scheduled backups wait for the other members of a quorum group. A user who requests a backup is shown its
+      // downtime, and may need to back up the last member of a broken clustered store.
       const members = run.operation.automatic ? new MemberGate(run) : undefined;
       await members?.wait();
       checkStoppable(view, volume);
@@ -31,11 +35,11 @@ async function backUp(run: Run, callNode: CallNode): Promise<Outcome> {
       await backup.secondPass(signal);
     }
     run.report({ step: 'removing old backups' });
-    // This write fails if another copy has become the true one, or another manager leads. Then nothing is confirmed.
+    // This write fails if another copy has become authoritative, or another manager leads. Then nothing is confirmed.
     await run.release();
     return backup.confirm(signal);
   });
-  // The result stands from here on, whatever becomes of the check.
+  // The backup counts from here on, whatever the result of the repository check is.
   await run.update((stored) => backup.recorded(stored, confirmed));
   const found = await backup.check();
   const { snapshot, suspect = false } = confirmed;

@@ -1,12 +1,12 @@
-/** The moment that `--before-revision` means. Pure. */
+/** Resolves `--before-revision` to the point in time to restore. Pure. */
 import { swarmError } from '../../../lib/errors.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import type { ServiceRevision, StackRevision, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 
 /**
- * Returns when the revision was stored, which is before its first step, and so before its migration. The number counts
- * in the stack of the volume's services, or in its only service if that has no stack. Throws RESTORE_IMPOSSIBLE.
+ * Returns when the revision was stored, which is before its first deploy step, and so before its migration. `number`
+ * refers to the stack of the volume's services, or to its only service if that has no stack. Throws RESTORE_IMPOSSIBLE.
  */
 export function beforeRevision(view: StoreView, volume: Volume, number: number): string {
   const impossible = (why: string): Error =>
@@ -24,7 +24,7 @@ export function beforeRevision(view: StoreView, volume: Volume, number: number):
   return revision.created_at;
 }
 
-/** By the words for their owner. */
+/** Returns the revision histories of the volume's users, keyed by a description such as "the stack shop". */
 function historiesOf(view: StoreView, volume: Volume): Map<string, (StackRevision | ServiceRevision)[]> {
   const histories = new Map<string, (StackRevision | ServiceRevision)[]>();
   const services = [...volume.services, ...volume.spread_services].flatMap((name) => view.services.byName(name) ?? []);

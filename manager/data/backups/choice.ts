@@ -1,4 +1,7 @@
-/** Which backup a restore means. Pure. */
+/**
+ * Chooses the target, the repository and the backup that a restore uses. A backup is "suspect" if it is empty, or much
+ * smaller than the last good one. Pure.
+ */
 import { parseTime } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { bytesSize } from '../../../lib/human.js';
@@ -30,11 +33,14 @@ export function targetOfManagers({ backupTargets }: StoreView): string {
   return only && others.length === 0 ? only.spec.name : '';
 }
 
-/** Returns the record of the volume of which the backup was made, if the store has one. */
+/** Returns the record of the volume that the backup was made from, if the store has one. */
 export const originOf = (view: StoreView, volume: Volume, { volume_id: id }: BackupChoice): Volume | undefined =>
   id === '' || id === volume.id ? volume : view.volumes.get(id);
 
-/** Returns the record whose x-backup applies. A volume that has none, such as a new copy, uses that of the origin. */
+/**
+ * Returns the record whose x-backup applies. A volume without one, such as a new copy, uses that of the backup's
+ * origin.
+ */
 export const withPolicyFor = (view: StoreView, volume: Volume, choice: BackupChoice): Volume =>
   volume.policy.backup ? volume : (originOf(view, volume, choice) ?? volume);
 
@@ -45,8 +51,8 @@ export const repositoryOf = (view: StoreView, volume: Volume, choice: BackupChoi
 });
 
 /**
- * Finds a repository among those of a target. `wanted.clusterId` may be the beginning of an id. Data of another cluster
- * is never taken without the user's word. Throws BACKUP_NONE, which says what the target has instead.
+ * Finds a repository among those of a target. `requested.clusterId` may be an id prefix. Data of another cluster is
+ * never used unless the user names that cluster. Throws BACKUP_NONE, which says what the target has instead.
  */
 export function findRepository(target: string, all: readonly RepositoryName[], wanted: RepositoryName): RepositoryName {
   const ofVolume = all.filter(({ volumeId }) => volumeId === wanted.volumeId);
@@ -61,19 +67,20 @@ export function findRepository(target: string, all: readonly RepositoryName[], w
   throw swarmError('BACKUP_NONE', { target, what }, { suggestion });
 }
 
-/** What a restore or its test asks for. */
+/** The parameters of a restore or a restore test. */
 export type RestoreRequest = Pick<VolumeOperation, 'kind' | 'automatic' | 'node_id'> & { backup: BackupChoice };
 
 export interface Chosen {
   backup: StoredBackup;
-  /** A later backup, which an automatic restore leaves aside because it is suspect. */
+  /** A later backup that an automatic restore has skipped because it is suspect. */
   passedOver?: Suspect;
 }
 type Suspect = Pick<StoredBackup, 'snapshot' | 'bytes'>;
 
 /**
- * `backups`: oldest first, with the suspect ones. If the last is suspect, only a user can know whether it or the last
- * good one has the right data. So that throws BACKUP_SUSPECT, unless the restore is automatic. Throws BACKUP_NONE.
+ * `backups` are sorted oldest first, and include suspect ones. If the last backup is suspect, only a user can know
+ * whether it or the last good one has the right data, so this throws BACKUP_SUSPECT unless the restore is automatic.
+ * Also throws BACKUP_NONE.
  */
 export function chooseBackup(
   view: StoreView,
@@ -87,11 +94,12 @@ export function chooseBackup(
   const good = backups.filter(({ suspect }) => !suspect);
   if (at !== '') return { backup: lastBefore(repository, good, at) };
   const last = backups.at(-1);
-  // An older node lists no suspect backup, and the clocks of nodes may have put it before a good one.
+  // The volume's record takes precedence: an older node lists no suspect backups, and clock skew between nodes may sort
+  // one before a good backup.
   const recorded = isNew(volume.backup_status, repository) ? null : volume.backup_status.suspect;
   const suspect = recorded ?? (last?.suspect ? last : undefined);
   const [full, listed] = [good.at(-1), backups.find((each) => each.snapshot === suspect?.snapshot)];
-  // Within one chain, the log leads from both to the same data.
+  // If both are base backups of the same WAL history (chain), replaying the WAL leads to the same data.
   if (!suspect || (full?.base && full.base.chain === listed?.base?.chain))
     return { backup: findBackup(repository, good, '') };
   if (request.automatic) return { backup: findBackup(repository, good, ''), passedOver: suspect };
@@ -106,7 +114,7 @@ export function chooseBackup(
   throw swarmError('BACKUP_SUSPECT', { name: repository.volumeId, size: bytesSize(suspect.bytes), choices });
 }
 
-/** Returns the command that asks for the same as `request`, with this backup. */
+/** Returns the command line that repeats `request` with this backup. */
 function restoreCommand(view: StoreView, volume: Volume, request: RestoreRequest, { snapshot }: StoredBackup): string {
   const { target, clusterId, volumeId } = repositoryOf(view, volume, request.backup);
   const words = [
@@ -120,7 +128,10 @@ function restoreCommand(view: StoreView, volume: Volume, request: RestoreRequest
   return `"swarm volume restore ${words.map(shellQuote).join(' ')}"`;
 }
 
-/** `backups`: oldest first. `snapshot`: the beginning of an id, or "" for the last one. Throws BACKUP_NONE. */
+/**
+ * Finds a backup by `snapshot`, an id prefix, or returns the last one for "". `backups` are sorted oldest first. Throws
+ * BACKUP_NONE.
+ */
 function findBackup(
   { target, volumeId }: Repository,
   backups: readonly StoredBackup[],
@@ -134,7 +145,10 @@ function findBackup(
   throw swarmError('BACKUP_NONE', { target: target.name, what });
 }
 
-/** For an earlier moment, it returns the first base backup, whose search then names the spans. Throws BACKUP_NONE. */
+/**
+ * Returns the last backup that ended before `at`. If there is none, returns the first base backup, so that the WAL
+ * search can report which times are restorable. Throws BACKUP_NONE.
+ */
 function lastBefore({ target, volumeId }: Repository, backups: readonly StoredBackup[], at: string): StoredBackup {
   const backup =
     backups.findLast(({ time, base }) => parseTime(base?.ended ?? time) <= parseTime(at)) ??

@@ -1,6 +1,6 @@
 /**
- * Whether a replay has brought back all that it should. PostgreSQL takes any break in its WAL for the end, and then
- * starts as if nothing were missing. Pure.
+ * Checks whether a replay of the write-ahead log (WAL) has restored everything that it should. PostgreSQL treats any
+ * break in its WAL as the end, and then starts as if nothing were missing. Pure.
  */
 import { parseTime } from '../../../lib/clock.js';
 import type { Replayed, StoredBackup } from '../../../model/volume/calls/backup.js';
@@ -9,16 +9,17 @@ import { furtherOf, offsetOf } from '../../../model/volume/wal.js';
 import type { FoundLog } from './search.js';
 
 export interface Completeness {
-  /** RFC 3339: the data has all that was committed up to then. */
+  /** An RFC 3339 time. The data has everything that was committed up to then. */
   moment: string;
-  /** Why later commits are missing. "": none is. */
+  /** Why later commits are missing, or "" if none are. */
   shortfall: string;
 }
 
 export function completenessOf(backup: StoredBackup, log: FoundLog, replayed: Replayed): Completeness {
   const { at } = log.replay;
   const shortfall = shortfallOf(log, replayed);
-  // A base backup has all that was committed before it began. A former primary may archive commits after a failover.
+  // A base backup has everything that was committed before it began. Commits after `leftAt` do not count, since a
+  // former primary may still archive commits after a failover.
   const replayedUntil = later(backup.time, replayed.lastCommit && earlier(replayed.lastCommit, log.leftAt));
   if (shortfall !== '') return { moment: replayedUntil, shortfall };
   const known = later(replayedUntil, log.until);

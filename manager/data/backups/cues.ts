@@ -1,4 +1,8 @@
-/** The leader's side of `backup-store` with `onCue`. */
+/**
+ * The leader's side of a `backup-store` call with `onCue`, which keeps the startup of restic out of the time for which
+ * tasks are stopped. The node starts restic, sends one byte, and waits at a barrier until the leader ends the upload
+ * stream, which carries only heartbeats. The node then reads the volume, and sends another byte.
+ */
 import { EventEmitter, once } from 'node:events';
 import { PassThrough } from 'node:stream';
 import type { Cancel, Clock } from '../../../lib/clock.js';
@@ -8,12 +12,13 @@ import type { CallOptions } from '../../access/tunnels/node-calls.js';
 export type CueOptions = Pick<CallOptions, 'upload' | 'download'>;
 
 export interface CuedCall {
-  /** Resolves when the node has read the volume. */
+  /** Releases the barrier. Resolves when the node has finished reading the volume. */
   start(): Promise<unknown>;
+  /** Settles when the whole call has finished. */
   ended: Promise<void>;
 }
 
-/** Begins the call, and resolves when the node waits for its cue. */
+/** Starts the call, and resolves when the node has reached the barrier. */
 export async function cued(clock: Clock, call: (options: CueOptions) => Promise<void>): Promise<CuedCall> {
   const [upload, node] = [new PassThrough(), new EventEmitter()];
   let stopHeartbeats: Cancel;

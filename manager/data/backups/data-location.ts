@@ -1,4 +1,4 @@
-/** Checks before a backup that the tasks have their data in the volume. */
+/** Checks before a backup that the tasks really keep their data in the volume, and not in an anonymous volume. */
 import { swarmError } from '../../../lib/errors.js';
 import { ANONYMOUS_VOLUMES_LEVEL } from '../../../model/features/table.js';
 import type { BackupSource } from '../../../model/volume/calls/backup.js';
@@ -8,7 +8,10 @@ import { nodeLevel } from '../../rules/objects/levels.js';
 import { shownNode, tasksOn } from '../../rules/volumes/find.js';
 import type { VolumeRun } from '../volumes/run.js';
 
-/** Throws BACKUP_IMPOSSIBLE. Otherwise the empty database of each new task would push out the good backups. */
+/**
+ * Throws BACKUP_IMPOSSIBLE if the data is elsewhere. Otherwise, backups of each new task's empty database would make
+ * the good backups expire.
+ */
 export async function checkDataLocation(
   { view, volume }: VolumeRun,
   { kind }: BackupSource,
@@ -24,7 +27,7 @@ export async function checkDataLocation(
   if (stray.length === 0) return;
   const isEmpty = async (): Promise<boolean> =>
     (await callNode(nodeId, 'volume-survey', { names: [name] }, { signal })).found.some(([, { empty }]) => empty);
-  // Only a dump looks good although the volume is mounted at an unrelated path.
+  // If the volume is mounted at an unrelated path, it stays empty. Only a dump would still look like a good backup.
   const lost = stray.find(({ isShadow }) => isShadow) ?? (kind === 'dump' && (await isEmpty()) ? stray[0] : undefined);
   if (!lost) return;
   const why = `${strayText(lost, name)}. ${strayAdvice(lost, name, shownNode(view, nodeId))}`;

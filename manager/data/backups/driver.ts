@@ -1,4 +1,8 @@
-/** What the leader needs of a method of backups. methods.ts lists them. */
+/**
+ * The interfaces that a backup method implements for the leader; methods.ts lists the implementations. A method with a
+ * `WalArchiver` also archives a database's write-ahead log (WAL), which a "receiver" service streams to another node. A
+ * "chain" is one unbroken history of WAL, and a "fingerprint" is a checksum that proves that history.
+ */
 import type { BackupSource, ContainerCommand } from '../../../model/volume/calls/backup.js';
 import type { ResultOf } from '../../../model/volume/calls/calls.js';
 import type { ArchiveStatus, BackupPolicy, Task, Volume } from '../../../proto/types.js';
@@ -6,77 +10,83 @@ import type { ArchiveStatus, BackupPolicy, Task, Volume } from '../../../proto/t
 export interface Occasion {
   volume: Volume;
   policy: BackupPolicy;
-  /** Returns the command for the task of the policy's service. Throws BACKUP_IMPOSSIBLE. */
+  /** Wraps a command so that it runs in the task of the policy's service. Throws BACKUP_IMPOSSIBLE. */
   inTask: (command: string[]) => ContainerCommand;
-  /** Returns what the archive of the log knows about the database in that task. Throws BACKUP_IMPOSSIBLE. */
+  /** Returns the status of the WAL archive for the database in that task. Throws BACKUP_IMPOSSIBLE. */
   archive: () => ArchiveStatus;
-  /** The password with which the database admits the receiver of its log, or "". */
+  /** The password with which the WAL receiver logs in to the database, or "". */
   password: string;
 }
 
 export interface MethodDriver {
-  /** For the progress of a backup. */
+  /** The text that a backup shows as its progress. */
   step: string;
   /** Returns what a backup stores. Throws BACKUP_IMPOSSIBLE. */
   source(occasion: Occasion): BackupSource;
-  /** Only a method that keeps the log of a database has one. */
+  /** Set only for methods that archive the WAL of a database. */
   archiver?: Archiver;
 }
 
-/** The steps of archive/ that depend on the kind of database. Each can be repeated. They throw ARCHIVE_FAILED. */
+/** The archiving steps that depend on the kind of database. Each is idempotent, and may throw ARCHIVE_FAILED. */
 export interface Archiver {
-  /** With `settings`, it first makes the database admit the receiver, and keep its log for it. */
+  /**
+   * Reports the state of the database's WAL, or what it is still waiting for. With `settings`, first configures the
+   * database to accept the receiver and to keep WAL for it.
+   */
   examine(database: Database, settings?: ReplicationSettings): Promise<Report | { awaits: string }>;
-  /** Undoes that. */
+  /** Undoes the configuration that `examine` has made. */
   release(database: Database): Promise<void>;
-  /** Returns the command of a task that writes the log into `folder`, for as long as it runs. */
+  /** Returns the command of a task that writes the WAL into `folder`, for as long as it runs. */
   receiver(plan: ReceiverPlan): string[];
 }
 
 export interface Database {
   task: Task;
   volume: Volume;
-  /** Tells the present receiver from earlier ones. */
+  /** The session name of the current receiver, which distinguishes it from earlier ones. */
   receiver: string;
-  /** Of the WAL that the chain is known to have, or "". */
+  /** The fingerprint of the WAL that the chain is known to have, or "". */
   fingerprint: string;
   run(command: string[], input: string): Promise<ResultOf<'archive-command'>>;
 }
 
 export interface ReplicationSettings {
   password: string;
-  /** As `max_log_size`. */
+  /** The policy's `max_log_size`. */
   logBytes: number;
-  /** The log before this segment is no longer needed. "": as it is. */
+  /** The WAL before this segment is no longer needed. "" leaves the retention unchanged. */
   keepFrom: string;
 }
 
 export interface Report {
-  /** A database with another one cannot continue the chain. */
+  /** Identifies the database. A database with another identity cannot continue the chain. */
   identity: string;
-  /** For the tags of base backups. `system` stays the same until the database is created anew. */
+  /** Values for the tags of base backups. `system` stays the same until the database is recreated. */
   facts: Record<string, string>;
-  /** Where the log ends. It changes with each write. */
+  /** Where the WAL ends. It changes with each write. */
   position: string;
-  /** The same, or "" if it may be within a record, so that no replay could reach it. */
+  /** Equal to `position`, or "" if that may be within a record, so that no replay could reach it. */
   recordEnd: string;
-  /** Of the WAL up to `position`, or "". */
+  /** The fingerprint of the WAL up to `position`, or "". */
   fingerprint: string;
-  /** Whether it has the WAL of `Database.fingerprint`. `unknown`: it has removed that segment. */
+  /**
+   * Whether the database has the WAL that `ArchivedDatabase.fingerprint` describes. `unknown` means that it has removed
+   * that segment.
+   */
   history: 'same' | 'other' | 'unknown';
-  /** The segment with that end, and the oldest one that the database still has. */
+  /** The segment that contains `position`, and the oldest segment that the database still has. */
   segment: string;
   oldest: string;
-  /** `current`: it has the log up to `position`. */
+  /** The state of the receiver. `current` means that it has the WAL up to `position`. */
   receiver: 'absent' | 'behind' | 'current';
   port: number;
-  /** How much log the database keeps at most. */
+  /** How many bytes of WAL the database keeps at most. */
   logBytes: number;
   segmentBytes: number;
 }
 
 export interface ReceiverPlan extends Pick<Report, 'port' | 'logBytes' | 'segmentBytes'> {
-  /** As `Database.receiver`. */
+  /** The receiver's session name, as in `ArchivedDatabase.receiver`. */
   name: string;
   host: string;
   passwordFile: string;

@@ -1,4 +1,6 @@
-/** Describes the container that turns a dump or a base backup into the files of a volume. Pure. */
+/**
+ * Builds the "loader" of a restore: the container that turns a dump or a base backup into the files of a volume. Pure.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { IDLE_COMMAND, type Loader } from '../../../model/volume/calls/backup.js';
 import { volumeNamesOf } from '../../../model/volume/names.js';
@@ -13,7 +15,10 @@ import { newTask } from '../../rules/tasks/task.js';
 import { boundServices } from '../../rules/volumes/find.js';
 import { originOf, withPolicyFor, type RestoreRequest } from './choice.js';
 
-/** The container is like a new task of a service, on the node of the request. Throws RESTORE_IMPOSSIBLE. */
+/**
+ * Builds a loader that resembles a new task of the volume's service, on the node of the request. Throws
+ * RESTORE_IMPOSSIBLE.
+ */
 export type LoaderOf = (context: Context, volume: Volume, request: RestoreRequest) => Loader;
 
 const impossible = ({ name }: Volume, why: string): Error => swarmError('RESTORE_IMPOSSIBLE', { name, why });
@@ -38,7 +43,10 @@ export const loaderOfDump: LoaderOf = (context, volume, request) => {
   return { ...loader, ready: policy.ready, load: policy.load };
 };
 
-/** The task is changed, and not the request, so that nodes of older versions can load such a dump too. */
+/**
+ * Replaces the service's program with an idle command, for `load_offline`. The task is changed rather than the request,
+ * so that nodes of older versions can load such a dump too.
+ */
 function makeIdle(task: Task): Task {
   const container_spec = { ...task.spec.container_spec, command: IDLE_COMMAND, args: [], stop_signal: 'SIGTERM' };
   return makeTask({
@@ -47,7 +55,10 @@ function makeIdle(task: Task): Task {
   });
 }
 
-/** The volume's own service comes first, since that will use the data. A new copy has only that of its origin. */
+/**
+ * Prefers the volume's own service, since that will use the data. A new copy has no service, so it uses that of the
+ * backup's origin.
+ */
 export const loaderOfBase: LoaderOf = (context, volume, request) => {
   const { view } = context;
   for (const model of [volume, originOf(view, volume, request.backup) ?? volume]) {

@@ -1,12 +1,12 @@
 /**
  * The loss restorer: restores volumes with `x-on-loss: restore` when their node stays down. If a lagging standby has
- * newer data than the backup, it asks for a forced failover instead.
+ * newer data than the backup, it requests a forced failover instead.
  *
  * - Owns: `restore_failure` of a volume.
- * - Watches: volumes; nodes that go, come or are removed.
- * - Writes: that field; the request for an automatic restore, and its end if the node returns.
- * - Never: counts time for which this manager has not led. After a power cut, nodes would seem to be down for hours.
- *   Nor the time of a planned reboot.
+ * - Watches: volumes; nodes that go down, come back or are removed.
+ * - Writes: that field; the request for an automatic restore, and its cancellation if the node returns.
+ * - Never: counts the time of a planned reboot, or time during which this manager was not the leader. After a power
+ *   cut, nodes would otherwise seem to have been down for hours.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { newId } from '../../../lib/id.js';
@@ -23,13 +23,13 @@ import { answerToLoss, isLeftBehind, mayStillServe, nextTryAt, whyNoRestore, wit
 import { isGone } from './nodes.js';
 import { withStatus } from './repository.js';
 
-/** An obstacle may be any of nodes, tasks, targets and other volumes, so the loop looks again instead of watching. */
+/** Nodes, tasks, targets and other volumes can all block a restore, so the loop polls instead of watching them. */
 const LOOK_AGAIN: Millis = 30_000;
 
-/** Its keys are ids of volumes. */
+/** The loop's keys are volume ids. */
 export class LossRestorer extends KeyedLoop {
   readonly name = 'loss-restorer';
-  /** By the node's id, in monotonic time. */
+  /** Since when each node has been down, by node id, in monotonic time. */
   readonly #goneSince = new Map<string, Millis>();
 
   override async stop(): Promise<void> {
@@ -76,7 +76,10 @@ export class LossRestorer extends KeyedLoop {
     return withAnswerToLoss({ view, now, newId: () => newId(random) }, volume);
   }
 
-  /** Once tasks are held, the procedure itself gives up, since it knows what it has left on the other node. */
+  /**
+   * Cancels an automatic restore that is no longer needed. Once the restore has stopped the tasks (`hold`), its
+   * procedure cancels itself instead, since only that knows what it has left on the other node.
+   */
   #givenUp(volume: Volume): Volume {
     const { store, clock } = this.options;
     if (activityOf(volume, store.view) !== 'automatic restore' || volume.hold) return volume;
@@ -84,7 +87,7 @@ export class LossRestorer extends KeyedLoop {
     return why === undefined ? volume : ended(volume, { state: 'cancelled', message: why }, clock.now());
   }
 
-  /** Returns for how much longer the node is awaited. */
+  /** Returns how much longer to wait for the node before restoring its volumes. */
   #patienceWith(nodeId: string): Millis {
     const { store, clock } = this.options;
     if (store.view.nodes.get(nodeId)?.reboot || mayStillServe(store.view, nodeId)) {

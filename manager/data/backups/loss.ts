@@ -1,4 +1,7 @@
-/** What `x-on-loss: restore` does about a volume whose node is lost. Pure. */
+/**
+ * Decides what `x-on-loss: restore` does about a volume whose node is lost. A volume's "companions" are the other
+ * volumes that its tasks need on the same node. Pure.
+ */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -19,8 +22,8 @@ import { claimsOn, companionsOf, isGone, nodeForRestore } from './nodes.js';
 const isAutomaticRestore = ({ kind, automatic }: VolumeOperation): boolean => kind === 'restore' && automatic;
 
 /**
- * Returns what takes the place of the true copy. Undefined: the volume does not ask for restores, or is not lost. Only a
- * user chooses an old copy, which may have data that was abandoned.
+ * Returns how the lost authoritative copy is replaced, or undefined if the volume does not ask for restores or is not
+ * lost. An old copy is never chosen automatically, since it may have data that was abandoned.
  */
 export function answerToLoss(
   view: StoreView,
@@ -41,13 +44,13 @@ export function answerToLoss(
   return hasFailed || clusterLevel(view) < FORCED_FAILOVER_LEVEL ? 'automatic restore' : 'forced failover';
 }
 
-/** Whether the tasks of a node that is down may still have clients. Older data must not take the place of theirs. */
+/** Whether the tasks of a node that is down may still have clients. Their data must not be replaced by older data. */
 export function mayStillServe(view: StoreView, nodeId: string): boolean {
   if (!view.nodes.get(nodeId)?.status.host_reachable) return false;
   return [...view.tasks.byNode(nodeId)].some(({ status }) => status.state === 'running' && !status.withdrawn);
 }
 
-/** Returns why an automatic restore that is under way must not replace the data. */
+/** Returns why an automatic restore in progress must not replace the data, or undefined if it may. */
 export function whyNoRestore(view: StoreView, volume: Volume): string | undefined {
   const answer = answerToLoss(view, volume);
   if (answer === 'automatic restore') return isLeftBehind(view, volume) ? undefined : whyRejoined(view, volume);
@@ -58,8 +61,8 @@ export function whyNoRestore(view: StoreView, volume: Volume): string | undefine
 }
 
 /**
- * Whether the volume's automatic restore is unfinished, while that of a companion has succeeded. Then it must follow,
- * even if its node is back.
+ * Whether the volume's automatic restore is unfinished, while that of a companion has succeeded. The volume must then
+ * follow its companion, even if its node is back.
  */
 export function isLeftBehind(view: StoreView, volume: Volume): boolean {
   const own = volume.operation ?? lastRelocation(volume);
@@ -73,20 +76,20 @@ export function isLeftBehind(view: StoreView, volume: Volume): boolean {
 const lastRelocation = ({ history }: Volume): VolumeOperation | undefined =>
   history.findLast(({ kind }) => kind === 'restore' || kind === 'move');
 
-/** Returns when the next such operation may begin, after those that have failed. */
+/** Returns when the next attempt of `action` may begin, with a backoff after failed attempts. */
 export function nextTryAt({ history }: Volume, answer: 'forced failover' | 'automatic restore', now: Millis): Millis {
   const failures = history.slice(history.findLastIndex((past) => past.state === 'succeeded') + 1);
   const tries = failures.filter((past) => (answer === 'forced failover' ? past.forced : isAutomaticRestore(past)));
   const last = tries.at(-1);
   const pauses = limits.restore_retry_ms;
-  // A user who has cancelled one gets the longest pause, to do something else.
+  // After a user has cancelled an attempt, the longest backoff gives them time to do something else.
   const pause = (last?.state === 'cancelled' ? undefined : pauses[tries.length - 1]) ?? Math.max(...pauses);
   return last ? waitsUntil(parseTime(last.ended_at), pause, now) : now;
 }
 
-/** Returns the volume with the operation that answers its loss, or with the reason why none can begin. */
+/** Returns the volume with the operation that recovers from its loss, or with the reason why none can begin. */
 export function withAnswerToLoss({ view, now, newId }: Context, volume: Volume): Volume {
-  // Without a task that waits, the node may as well return.
+  // If no task waits for the volume, keep waiting for the node to return.
   if (claimsOn(view, volume).length === 0) return volume;
   try {
     if (answerToLoss(view, volume) === 'forced failover')
@@ -107,7 +110,10 @@ export function withAnswerToLoss({ view, now, newId }: Context, volume: Volume):
   }
 }
 
-/** To restore only some volumes of a task would not start it, and would keep it from starting when the node returns. */
+/**
+ * Throws unless the volume and all its lost companions can be restored. Restoring only some volumes of a task would not
+ * start the task, and would keep it from starting when the node returns.
+ */
 function checkRestorable(view: StoreView, volume: Volume): void {
   const lost = companionsOf(view, volume).filter((other) => other.has_data && isGone(view, other.node_id));
   const reasons = [

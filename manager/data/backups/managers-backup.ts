@@ -4,7 +4,7 @@
  * - Owns: `managers_status` of a target.
  * - Watches: targets.
  * - Writes: that field; `password_known_to`, where an older version has not recorded it.
- * - Never: sends the state to another node than the leader's own, since it has all secrets.
+ * - Never: sends the state to a node other than the leader's own, since the state contains all secrets.
  */
 import { rfc3339, type Millis } from '../../../lib/clock.js';
 import { messageOf } from '../../../lib/errors.js';
@@ -36,17 +36,20 @@ import { nextRunAt, waitFor } from './schedule.js';
 
 export interface ManagersBackupOptions extends LoopOptions {
   callNode: CallNode;
-  /** This manager's node, and its state as the file of `swarm backup`. */
+  /** This manager's node, and a function that returns its state in the file format of `swarm backup`. */
   own: { nodeId: string; backup: () => Promise<Pieces> };
 }
 
 /** The agent of a new leader needs a moment to connect to it. */
 const SETTLE: Millis = 15_000;
 
-/** Its keys are ids of targets. */
+/** The loop's keys are target ids. */
 export class ManagersBackup extends KeyedLoop<ManagersBackupOptions> {
   readonly name = 'managers-backup';
-  /** The failures of the last scheduled run, by the target's id. A new leader waits for the next scheduled run. */
+  /**
+   * The failures of the last scheduled run and the time of the next retry, by target id. A new leader does not retry,
+   * and waits for the next scheduled run.
+   */
   readonly #retries = new Map<string, { failures: number; at: Millis }>();
 
   override async stop(): Promise<void> {
@@ -120,7 +123,8 @@ export class ManagersBackup extends KeyedLoop<ManagersBackupOptions> {
     return this.options.store.update((view) => {
       const target = view.backupTargets.get(id);
       if (!target) return [];
-      // The volumes that tell who knows the password of an older target may go, and others may come.
+      // For a target from an older version, who knows its password is inferred from the volumes that use it. Record it
+      // now, since those volumes may change.
       const password_known_to = clusterLevel(view) < PASSWORDS_LEVEL ? 'unrecorded' : passwordKnownTo(view, target);
       const object = { ...target, managers_status: change(target.managers_status), password_known_to };
       return [{ action: 'update', kind: 'backup_target', object }];

@@ -1,4 +1,4 @@
-/** What each method of backups does on the leader. model/volume/methods/ has what it is to users. */
+/** The leader's driver for each backup method. model/volume/methods/ has the user-facing side of each method. */
 import { must } from '../../../lib/assert.js';
 import type { MethodName } from '../../../model/volume/methods/method.js';
 import type { BackupPolicy } from '../../../proto/types.js';

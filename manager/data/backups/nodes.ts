@@ -1,4 +1,7 @@
-/** Which node runs restic, and where a restored volume goes. Pure. */
+/**
+ * Chooses which node runs restic, and on which node a volume is restored. The "true copy" is the authoritative copy of
+ * a volume. Pure.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { someOf } from '../../../lib/some-of.js';
 import { knownFeatures } from '../../../model/features/features.js';
@@ -21,13 +24,13 @@ import type { StoreView } from '../../store/types.js';
 
 export const isUp = (view: StoreView, nodeId: string): boolean => view.nodes.get(nodeId)?.status.state === 'ready';
 
-/** Whether the node is down or was removed. One that only looks for the leader is neither. */
+/** Whether the node is down or was removed. A node that is only reconnecting to the leader is neither. */
 export const isGone = (view: StoreView, nodeId: string): boolean =>
   nodeId !== '' && (view.nodes.get(nodeId)?.status.state ?? 'down') === 'down';
 
 const runsRestic = (node: Node): boolean => node.status.state === 'ready' && nodeLevel(node) >= VOLUMES_LEVEL;
 
-/** Returns a node to read a target: the preferred one, or else a manager, which has the credentials anyway. */
+/** Chooses a node to read a backup target: the preferred one, or else a manager, which has the credentials anyway. */
 export function nodeForTarget(view: StoreView, preferred = ''): Node {
   const rank = (node: Node): number[] => [Number(node.id !== preferred), Number(!node.manager_status)];
   const node = first(
@@ -38,7 +41,10 @@ export function nodeForTarget(view: StoreView, preferred = ''): Node {
   return node;
 }
 
-/** Returns the wanted tasks that need the true copy, and the others of their pods, with all the volumes that each of them needs. */
+/**
+ * Returns the tasks that are desired to run and need the true copy, and the other tasks of their pods. Each comes with
+ * all the volumes that it needs.
+ */
 export function claimsOn(view: StoreView, { id, name }: Volume): { task: Task; volumes: Volume[] }[] {
   return [...view.tasks.byVolume(name)].filter(isWanted).flatMap((task) => {
     const volumes = boundVolumes(task, view);
@@ -57,7 +63,10 @@ function slotPeersOf({ service_id, slot }: Task, view: StoreView): Task[] {
   return (service ? peersOf(service, view) : []).flatMap(({ id }) => [...view.tasks.bySlot(id, slot)].filter(isWanted));
 }
 
-/** Returns the other volumes that must be on the same node, because tasks connect them with this one. */
+/**
+ * Returns the other volumes that must be on the same node, because tasks need them together with this one
+ * (transitively).
+ */
 export function companionsOf(view: StoreView, volume: Volume): Volume[] {
   const found = new Map([[volume.id, volume]]);
   for (const each of found.values())
@@ -66,19 +75,21 @@ export function companionsOf(view: StoreView, volume: Volume): Volume[] {
   return [...found.values()].slice(1);
 }
 
-/** Returns why the node cannot run restic. Undefined: it can. */
+/** Returns why the node cannot run restic, or undefined if it can. */
 export function whyUnusable(node: Node): string | undefined {
   if (node.status.state !== 'ready') return `${nodeName(node)} is ${node.status.state}`;
   return runsRestic(node) ? undefined : `${nodeName(node)} runs an older version of swarm-ts`;
 }
 
-/** A node that does not know the volume's method would overlook its backups, and take older ones. */
+/**
+ * Returns why the node is too old for the volume's backup method. It would overlook those backups, and use older ones.
+ */
 export function whyUnreadable({ policy: { backup } }: Volume, node: Node): string | undefined {
   const [unknown] = knownFeatures.above(nodeLevel(node), 'BackupPolicy', { method: backup?.method });
   return unknown && `${nodeName(node)} runs an older version of swarm-ts, which lacks ${unknown.name}`;
 }
 
-/** Returns why a task on the true copy would not start again after a hold, as on a node that is paused. */
+/** Returns why a task on the true copy would not start again after being stopped, as on a paused node. */
 export function whyNoRestart(view: StoreView, volume: Volume): string | undefined {
   const node = view.nodes.get(volume.node_id);
   if (!node) return undefined;
@@ -93,7 +104,7 @@ export function whyNoRestart(view: StoreView, volume: Volume): string | undefine
   return refusal && `its tasks could not start again on ${nodeName(node)}: ${refusal}`;
 }
 
-/** Returns why the volume cannot be restored on the node. Undefined: it can. */
+/** Returns why the volume cannot be restored on the node, or undefined if it can. */
 export function whyUnfit(view: StoreView, volume: Volume, node: Node): string | undefined {
   const name = nodeName(node);
   const why = whyUnusable(node) ?? whyUnreadable(volume, node);
@@ -111,8 +122,8 @@ export function whyUnfit(view: StoreView, volume: Volume, node: Node): string | 
 }
 
 /**
- * Returns the node for a restore: that of the true copy if it is up, or else that of the volume's companions, or else
- * the best one for their tasks. Throws RESTORE_IMPOSSIBLE.
+ * Chooses the node for a restore: that of the true copy if it is up, or else that of the volume's companions (see
+ * `listCompanionVolumes`), or else the best one for their tasks. Throws RESTORE_IMPOSSIBLE.
  */
 export function nodeForRestore(view: StoreView, volume: Volume): Node {
   const companions = companionsOf(view, volume);
@@ -141,7 +152,7 @@ function needsReservedPassword(view: StoreView, { policy, backup_status: status 
   return target !== undefined && reservedFor(view, target) !== undefined;
 }
 
-/** Returns the node with the lowest rank. Earlier numbers count more, and the id decides a tie. */
+/** Returns the node with the lowest rank. Ranks are compared lexicographically, and the id breaks a tie. */
 export function first(nodes: readonly Node[], rank: (node: Node) => number[]): Node | undefined {
   const ranked = nodes.map((node) => ({ node, numbers: rank(node) }));
   ranked.sort(

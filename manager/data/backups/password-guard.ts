@@ -1,5 +1,5 @@
 /**
- * The one place through which the credentials of targets go to nodes.
+ * The only path through which the credentials of backup targets reach nodes.
  *
  * - Writes: `password_known_to` of targets, before a worker gets their password.
  * - Never: lets a worker get a password that is reserved for the managers' backups.
@@ -15,7 +15,7 @@ import { clusterLevel } from '../../rules/objects/levels.js';
 import { shownNode } from '../../rules/volumes/find.js';
 import type { Store, StoreChange, StoreView } from '../../store/types.js';
 
-/** Returns the same calls, which also throw TARGET_RESERVED. */
+/** Wraps `callNode` with the guard. The calls may then also throw TARGET_RESERVED. */
 export const guardingPasswords =
   (store: Store, callNode: CallNode): CallNode =>
   async (nodeId, name, request, options) => {
@@ -31,7 +31,7 @@ const targetIn = (request: RequestOf<CallName>): BackupTargetSpec | undefined =>
   'repository' in request ? request.repository.target : 'target' in request ? request.target : undefined;
 
 function beforeWorkerGets(view: StoreView, spec: BackupTargetSpec, nodeId: string): StoreChange[] {
-  // The test of a new or changed target comes before it is stored.
+  // A new or changed target is tested before it is stored, so `spec` may not be in the store.
   const holder = reservedFor(view, asStored(view, spec));
   if (holder)
     throw swarmError('TARGET_RESERVED', { node: shownNode(view, nodeId), why: whyReserved(spec, holder.spec) });

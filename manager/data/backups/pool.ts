@@ -1,4 +1,4 @@
-/** Lets the calls of one piece of work share their containers of restic (agent/backups/pool.ts). */
+/** Lets the node calls of one piece of work reuse their restic containers (see agent/backups/pool.ts). */
 import type { Clock } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { inTime } from '../../../lib/within.js';
@@ -21,10 +21,10 @@ export async function withPool<Caller extends { callNode: CallNode; clock: Clock
     inTime(caller.clock, { ms: limits.restic_pool_close_ms }, (signal) =>
       caller.callNode(nodeId, 'backup-close-pool', { pool }, { signal }),
     );
-  // A node that is not reached removes its idle containers by itself.
+  // A node that cannot be reached removes its idle containers by itself.
   const close = (): Promise<unknown> => Promise.allSettled([...nodeIds].map(closeOn));
   const result = await work({ ...caller, callNode }).catch((error: unknown) => {
-    void close(); // stopped tasks must not wait for a node that may be the cause
+    void close(); // not awaited: stopped tasks must not wait for a failing node
     throw error;
   });
   await close();

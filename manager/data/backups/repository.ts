@@ -1,4 +1,4 @@
-/** The steps in a repository that backups of volumes and of the managers share. */
+/** Helpers for restic repositories and backup statuses, shared by the backups of volumes and of the managers. */
 import { must } from '../../../lib/assert.js';
 import { parseTime, rfc3339, type Clock, type Millis } from '../../../lib/clock.js';
 import { messageOf, swarmError } from '../../../lib/errors.js';
@@ -28,7 +28,10 @@ export const ownRepository = (view: StoreView, { spec }: BackupTarget, volumeId:
 
 export const addressOf = (repository: Repository): string => repositoryAddress(repository.target.address, repository);
 
-/** Only the first run may create a repository. One that is missing later may be a folder that is not mounted. */
+/**
+ * Whether no run has used this repository yet. Only the first run may create it: later, a missing repository may mean
+ * an unmounted folder.
+ */
 export const isNew = (status: BackupStatus, repository: Repository): boolean =>
   status.repository !== addressOf(repository);
 
@@ -50,7 +53,7 @@ export const withGoodBackup = (status: BackupStatus, backup: Stored, began: Mill
   suspect: null,
 });
 
-/** All that is known about the last good backup stays. */
+/** Records a suspect backup (one that is empty or much smaller). The fields about the last good backup are kept. */
 export const withSuspectBackup = (status: BackupStatus, { snapshot, bytes }: Stored, began: Millis): BackupStatus => ({
   ...status,
   suspect: { snapshot, bytes, began_at: rfc3339(began) },
@@ -73,14 +76,14 @@ export const timeLimit = (work: string, ms: Millis, signal: AbortSignal): TimeLi
 export const isCheckDue = ({ checked_at: last }: BackupStatus, now: Millis): boolean =>
   last === '' || Math.abs(now - parseTime(last)) >= limits.backup_check_ms;
 
-/** Prunes and checks the repository. If that cannot be done, the next backup tries again, and this one stays good. */
+/** Prunes and checks the repository. If that fails, the next backup tries again, and the current backup stays good. */
 export async function checkRepository(
   caller: Caller,
   repository: Repository,
   before: BackupStatus,
 ): Promise<{ found: Partial<BackupStatus>; warnings: string[] }> {
   const { callNode, clock, nodeId } = caller;
-  // Another part of the data would say nothing about damage that is known.
+  // After damage was found, check all data: a sample of other data would say nothing about that damage.
   const whole = before.damage !== '';
   try {
     const limit = timeLimit('check', limits.backup_timeout_default_ms, caller.signal);

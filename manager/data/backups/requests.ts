@@ -42,7 +42,7 @@ interface Options {
   callNode: CallNode;
 }
 
-/** The engine's rule for names, and what the id of a record adds to it. */
+/** Matches the id of a volume record: a name by the engine's rules, optionally followed by "@" and a suffix. */
 const VOLUME_ID = /^(?<name>[a-zA-Z0-9][\w.-]{1,254})(@.+)?$/;
 
 /** Serves the users' requests to make, list and restore backups of volumes. */
@@ -97,11 +97,12 @@ export class BackupApi {
     const { store, clock, random, callNode } = this.#options;
     const { ref, test, replace, alone } = request;
     const known = recordOf(store.view, ref);
-    // Refusals come before the question whether to replace data, and before the slow look at the target.
+    // Reject the request before asking whether to replace data, and before the slow query of the target.
     const node = chooseRestoreNode(store.view, known, request);
     const backup = await this.#choice(known, requestedBackup(store.view, known, request), node.id, signal);
     const kind = test ? 'test' : 'restore';
-    // The restore would fail in the same way, but only after the question.
+    // Search for the backup now if that may fail. The restore would fail in the same way, but only after the user has
+    // confirmed it.
     const mayFail =
       backup.at !== ''
         ? needsConsent(store.view, known, request)
@@ -126,7 +127,7 @@ export class BackupApi {
       });
     });
   }
-  /** Completes a user's choice. Asks the target unless this cluster has made the repository. */
+  /** Completes a user's choice of backup. Queries the target unless this cluster has created the repository. */
   async #choice(volume: Volume, requested: BackupChoice, nodeId: string, signal: AbortSignal): Promise<BackupChoice> {
     const { view } = this.#options.store;
     const repository = repositoryOf(view, volume, requested);
@@ -153,7 +154,8 @@ export class BackupApi {
     const volume = request.ref === '' ? undefined : findVolume(view, request.ref);
     const volumeId = volume?.id ?? request.ref;
     const target = targetFor(view, volume, request.target || (volumeId === MANAGERS ? targetOfManagers(view) : ''));
-    // Everybody may list, so a worker gets only keys that it needs anyway. Perhaps no manager reaches its target.
+    // Anyone may list backups, so only use a worker that needs the target's keys anyway. The volume's own node is
+    // preferred, since no manager may be able to reach its target.
     const isItsOwn = volume?.in_use && volume.policy.backup?.target === target.spec.name && !reservedFor(view, target);
     const { id: nodeId } = nodeForTarget(view, isItsOwn ? volume.node_id : '');
     const cluster = request.cluster_id || (volume && request.target === '' ? clusterIdOf(view) : '');
@@ -188,7 +190,7 @@ export class BackupApi {
         suspect,
       }));
       if (!found.backups.some(({ base }) => base)) return [{ ...place, backups, spans: [], err: '' }];
-      // The backups are worth showing, even if their log cannot be read.
+      // The backups are worth showing, even if their WAL archive cannot be read.
       const log = await this.#partsOf(repository, nodeId, signal).then(
         (parts) => ({ parts, err: '' }),
         (error: unknown) => ({ parts: [], err: `its WAL: ${messageOf(error)}` }),
@@ -196,7 +198,8 @@ export class BackupApi {
       return [{ ...place, backups, spans: spansOf(found.backups, log.parts), err: log.err }];
     } catch (error) {
       signal.throwIfAborted();
-      // The index still has the managers' backups after a user has deleted them, to free the target for volumes.
+      // The target's index still lists the managers' backups after a user has deleted them to free the target for
+      // volumes.
       const isEnded = repository.volumeId === MANAGERS && repository.target.managers_schedule === '';
       if (isEnded && hasCode(error, 'REPOSITORY_MISSING')) return [];
       return [{ ...place, backups: [], spans: [], err: messageOf(error) }];
@@ -244,7 +247,10 @@ const recordOf = (view: StoreView, ref: string): Volume =>
 const needsConsent = (view: StoreView, volume: Volume, { test, replace }: RestoreVolumeRequest): boolean =>
   !test && !replace && volume.has_data && volume.missing !== 'gone' && !isGone(view, volume.node_id);
 
-/** Returns the repositories of the copies that replicas had, and that have become other copies of this volume. */
+/**
+ * Returns the repositories of records that replicas once had, and whose data has become secondary copies of this
+ * volume.
+ */
 function ofFormerCopies(view: StoreView, { id, name }: Volume, own: Repository): Repository[] {
   return [...view.volumes.byName(name)].flatMap((other) => {
     const repository = { ...own, volumeId: other.id };
@@ -252,7 +258,10 @@ function ofFormerCopies(view: StoreView, { id, name }: Volume, own: Repository):
   });
 }
 
-/** The last backup of a copy that a user has chosen is that of its former record, until the volume has a later one. */
+/**
+ * Defaults the backup's origin. After a user has chosen another copy, its last backup is stored under its former
+ * record, until the volume has a later one.
+ */
 function withUsualOrigin(view: StoreView, volume: Volume, requested: BackupChoice): BackupChoice {
   const former = formerRecordOf(view, volume);
   const mayMeanOwn = requested.snapshot + requested.at !== '' && volume.backup_status.last_good_at !== '';
@@ -262,8 +271,9 @@ function withUsualOrigin(view: StoreView, volume: Volume, requested: BackupChoic
 }
 
 /**
- * Until a backup follows a restore, the last one has the data that the user has abandoned. So a plain restore after a
- * loss repeats that choice, as an automatic one does. While the data is there, it means the last backup.
+ * Defaults to the backup that was last restored. Until a new backup follows a restore, the latest backup has the data
+ * that the user has abandoned. So a plain restore after a loss repeats the user's choice, as an automatic restore does.
+ * While the data is still there, a plain restore uses the latest backup.
  */
 function withLastChoice(view: StoreView, volume: Volume, requested: BackupChoice): BackupChoice {
   const { restored, suspect } = volume.backup_status;
@@ -273,7 +283,10 @@ function withLastChoice(view: StoreView, volume: Volume, requested: BackupChoice
   return { ...restored, allow_partial: allow_partial || restored.allow_partial };
 }
 
-/** Returns the user's choice, with a revision as its moment. Throws INVALID_FIELD, USAGE and RESTORE_IMPOSSIBLE. */
+/**
+ * Returns the user's choice of backup, with a revision converted to a time. Throws INVALID_FIELD, USAGE and
+ * RESTORE_IMPOSSIBLE.
+ */
 function requestedBackup(
   view: StoreView,
   volume: Volume,
@@ -304,7 +317,7 @@ function chooseRestoreNode(view: StoreView, volume: Volume, { node: ref, test, a
   const nodeRef = ref || (test && isUp(view, volume.node_id) ? volume.node_id : '');
   if (nodeRef === '') return nodeForRestore(view, volume);
   const node = resolveNode(view, nodeRef);
-  // A test puts nothing in place, so any node that works is as good as the volume's own.
+  // A test replaces no data, so any working node is as good as the volume's own.
   const why = test ? whyUnusable(node) : whyUnfit(view, volume, node);
   if (why !== undefined) throw impossible(volume, why);
   return node;

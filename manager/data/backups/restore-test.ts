@@ -1,4 +1,7 @@
-/** The steps of the test of a restore. test-schedule.ts decides when one is due. */
+/**
+ * The procedure of a restore test: it restores a backup into a temporary staging volume, and then discards that.
+ * test-schedule.ts decides when a test is due.
+ */
 import { rfc3339 } from '../../../lib/clock.js';
 import { RESTORE_TESTS_LEVEL } from '../../../model/features/table.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
@@ -37,14 +40,17 @@ async function test(run: Run, options: StageOptions): Promise<Outcome> {
   };
 }
 
-/** Whether a failure of the volume's test is a problem for others than the user who has asked for it. */
+/**
+ * Whether a failure of the test says something about the volume's backups, and so concerns more than the user who
+ * requested it.
+ */
 function counts(view: StoreView, volume: Volume): boolean {
   if (!volume.policy.backup || clusterLevel(view) < RESTORE_TESTS_LEVEL) return false;
   // A snapshot or a time that is not found says nothing about the backups.
   return isOfLatest(view, volume) || (isOfOwn(view, volume) && volume.operation?.progress?.phase !== 'searching');
 }
 
-/** Whether the volume's test takes what a restore after the loss of its node would. */
+/** Whether the volume's test uses the latest backup, as a restore after the loss of its node would. */
 function isOfLatest(view: StoreView, volume: Volume): boolean {
   const { snapshot, at } = volume.operation?.backup ?? makeBackupChoice();
   return snapshot + at === '' && isOfOwn(view, volume);

@@ -1,4 +1,8 @@
-/** The steps of a restore. */
+/**
+ * The procedure that restores one volume. It fills a staging volume while the tasks run. Then it stops them with a
+ * "hold", and the node "adopts" the staging volume by renaming it into place. That becomes the true (authoritative)
+ * copy, and the old copy becomes stale (replaced) or split (it may have data that the true copy lacks).
+ */
 import { must } from '../../../lib/assert.js';
 import { parseTime, rfc3339 } from '../../../lib/clock.js';
 import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
@@ -73,8 +77,8 @@ export const withRestoredData =
   ({ operation, clock }: VolumeRun, staged: StagedData, { setAside, mark }: Adopted): VolumeChange =>
   (stored, view) => {
     const now = rfc3339(clock.now());
-    // A lost node has what was written since the backup, and its task may still be writing. If it has returned
-    // meanwhile, nobody has agreed to give that up.
+    // A lost node has what was written since the backup, and its task may still be writing. Even if it has returned
+    // meanwhile, nobody has agreed to give that up, so its copy is split.
     const leaves = operation.replace && !isGone(view, stored.node_id) ? stale(now) : split('lost');
     const filled = withFilledCopy(withNewerCopiesSplit(view, stored, staged.moment), {
       nodeId: operation.node_id,
@@ -87,7 +91,10 @@ export const withRestoredData =
     return withStatus(withChainEnded(filled, 'it was restored'), { restored: staged.choice, restore_failure: '' });
   };
 
-/** Stores the log of the data that is replaced, so that its last moments can be restored too. It may fail. */
+/**
+ * Archives the WAL of the data that is about to be replaced, so that its last commits can be restored too. Failures are
+ * ignored.
+ */
 export async function keepLastCommits(
   { volume, view, clock, signal }: VolumeRun,
   { callNode }: StageOptions,
@@ -97,7 +104,10 @@ export async function keepLastCommits(
     await Promise.allSettled([flushArchive({ view, callNode, clock, signal }, stored)]);
 }
 
-/** A copy is stale because the true one has its writes. If that one is lost, a backup from before may lack them. */
+/**
+ * Marks copies that are newer than the backup as split. A copy is only stale because the true copy has its writes. If
+ * the true copy is lost, an older backup may lack them.
+ */
 function withNewerCopiesSplit(view: StoreView, volume: Volume, time: string): Volume {
   if (volume.missing === 'present' && !isGone(view, volume.node_id)) return volume;
   const isNewer = ({ state, settled_at, since }: VolumeCopy): boolean =>
@@ -107,7 +117,8 @@ function withNewerCopiesSplit(view: StoreView, volume: Volume, time: string): Vo
 
 export async function adopt(run: VolumeRun, staging: string, { callNode }: StageOptions): Promise<Adopted> {
   const { volume, operation, view, signal } = run;
-  // If the commit fails, the record must still know the true copy's node by its mark.
+  // On the same node, keep the mark (the id that identifies the true copy), so that the record still recognizes the
+  // copy if the commit fails.
   const mark = (operation.node_id === volume.node_id && volume.mark) || run.mark;
   const request = { volume: volume.name, staging, labels: labelsOf(view, volume), mark };
   try {
@@ -128,13 +139,16 @@ function checkFit(view: StoreView, volume: Volume, nodeId: string): void {
   if (why !== undefined) throw swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why });
 }
 
-/** The node or a standby may have returned, with newer data than the backup's. */
+/** Cancels an automatic restore if the node or a standby has returned with newer data than the backup's. */
 function checkNeeded(view: StoreView, volume: Volume): void {
   const why = volume.operation?.automatic ? whyNoRestore(view, volume) : undefined;
   if (why !== undefined) throw swarmError('CANCELLED', { why });
 }
 
-/** If the last step has begun, the node may have the restored data under the volume's name. No task may start on it. */
+/**
+ * Returns the record after a failed restore. If the adoption has begun, the node may have the restored data under the
+ * volume's name. That copy is recorded as stale, so that no task starts on it.
+ */
 export function afterFailure(volume: Volume, message: string): Volume {
   const operation = must(volume.operation, 'the operation that fails');
   const { automatic, node_id, progress, requested_at: since } = operation;
@@ -145,7 +159,7 @@ export function afterFailure(volume: Volume, message: string): Volume {
   return withStatus(next, automatic ? { restore_failure: message } : {});
 }
 
-/** Returns the labels with which a task would create the volume, and that of the stack that it belongs to. */
+/** Returns the labels with which a task would create the volume, and the label of the stack that it belongs to. */
 function labelsOf(view: StoreView, volume: Volume): Record<string, string> {
   const { name, creator } = volume;
   const future = boundServices(view, volume).map(({ spec }) => firstTaskOf(spec));
@@ -157,7 +171,7 @@ function labelsOf(view: StoreView, volume: Volume): Record<string, string> {
   return { ...mounts.at(-1)?.volume_options?.labels, ...(creator !== '' && { [STACK_LABEL]: creator }) };
 }
 
-/** Returns where the data is that the restore has replaced. */
+/** Returns the locations (NODE:VOLUME) of the data that the restore has replaced. */
 export function oldPlaces(
   view: StoreView,
   { name, node_id: old, has_data, missing }: Volume,
@@ -181,7 +195,7 @@ function oldData(view: StoreView, volume: Volume, nodeId: string, setAside: stri
   ];
 }
 
-/** Says which other volumes the tasks still lack on the node. */
+/** Describes the other volumes that the tasks still lack on the node. */
 function stillMissing(view: StoreView, volume: Volume, nodeId: string): string[] {
   return companionsOf(view, volume)
     .filter((other) => other.has_data && futureNodeOf(other) !== nodeId)

@@ -1,4 +1,4 @@
-/** When a scheduled backup is due. Pure. */
+/** Decides when a scheduled backup is due. Pure. */
 import { nanosToMillis, parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { nextTime } from '../../../model/service/schedule.js';
@@ -16,19 +16,22 @@ import { maxPauseOf } from './backup-plan.js';
 import { isUp } from './nodes.js';
 import { withStatus } from './repository.js';
 
-/** How often a backup that waits for another one, or for its service, looks whether it may begin. */
+/** How often a backup that waits for another backup, or for its service, checks whether it may begin. */
 export const LOOK_SOON: Millis = 10_000;
 
 /**
- * Returns the first time of the schedule that has not been handled. All times that have passed count as one run,
- * however late. Undefined: no leader has followed the schedule, or only one whose clock was far ahead.
+ * Returns the first scheduled time that has not been handled. All missed times count as one run, however late. Returns
+ * undefined if no leader has processed the schedule yet, or only a leader whose clock was far ahead.
  */
 export function nextRunAt(schedule: string, lastRunAt: string, now: Millis): Millis | undefined {
   const settled = lastRunAt === '' ? undefined : settledUntil({ schedule, settled: lastRunAt }, schedule, now);
   return settled === undefined ? undefined : nextTime(schedule, settled);
 }
 
-/** Returns how long to wait for a time of the wall clock, which may be set meanwhile. Undefined: it never comes. */
+/**
+ * Returns how long to sleep for a wall-clock time, or undefined for Infinity. The duration is capped, since the clock
+ * may be changed meanwhile.
+ */
 export const waitFor = (time: Millis, now: Millis): Millis | undefined =>
   time === Infinity ? undefined : Math.min(time - now, LOOK_AGAIN);
 
@@ -60,7 +63,7 @@ export function followSchedule(
 
 type Attempt = Pick<VolumeOperation, 'kind' | 'state' | 'automatic' | 'requested_at' | 'ended_at' | 'paused'>;
 
-/** Returns when the backup of the last scheduled run is tried again. Infinity: not at all. */
+/** Returns when to retry the backup of the last scheduled run, or Infinity for never. */
 export function retryAt(
   history: readonly Attempt[],
   status: BackupStatus,
@@ -71,7 +74,7 @@ export function retryAt(
   const last = tries.at(-1);
   const pause = limits.backup_retry_ms[tries.length - 1];
   if (!last?.automatic || last.state !== 'failed' || pause === undefined) return Infinity;
-  // A pause that was too short would be too short again, and the service would be stopped for nothing.
+  // If the backup exceeded `max_pause`, it would do so again, and the service would be stopped for nothing.
   if (nanosToMillis(last.paused) >= maxPauseOf(policy)) return Infinity;
   return waitsUntil(parseTime(last.ended_at), pause, now);
 }
@@ -83,7 +86,10 @@ function stopsService(view: StoreView, service: string): boolean {
     .some(({ policy: { backup } }) => backup?.service === service && methodOf(backup).stopsTasks);
 }
 
-/** Whether the backup runs commands in a service that is stopped, or has not come up since. Then it stays due. */
+/**
+ * Whether the backup runs commands in a service that is stopped, or has not come up since it was stopped. The backup
+ * then stays due.
+ */
 function awaitsStart(view: StoreView, volume: Volume, policy: BackupPolicy): boolean {
   if (!runsCommands(policy)) return false;
   const { service } = policy;

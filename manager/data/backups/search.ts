@@ -1,4 +1,8 @@
-/** Asks the target for the backup that a restore means, and for the log that follows it. */
+/**
+ * Searches the backup target for the backup that a restore asks for, and for the write-ahead log (WAL) that follows it.
+ * The WAL is stored in "parts", which a "receiver" on another node has collected. A "chain" is one unbroken history of
+ * WAL.
+ */
 import { parseTime } from '../../../lib/clock.js';
 import { messageOf, swarmError } from '../../../lib/errors.js';
 import { archiveOf, partsFor, partsSince } from '../../../model/volume/archive.js';
@@ -30,15 +34,15 @@ export interface Found extends Chosen {
 
 export interface FoundLog {
   replay: Replay;
-  /** RFC 3339: the parts have at least all that was committed up to then. "": unknown. */
+  /** An RFC 3339 time up to which the parts have all commits, or "" if unknown. */
   until: string;
-  /** The WAL position that the archive has recorded for them. "": an older version has written it. */
+  /** The WAL position that the archive has recorded for the parts, or "" if an older version wrote them. */
   position: string;
-  /** The chain has later parts, but lacks what follows this segment. "": it has no such hole. */
+  /** The segment after which WAL is missing although the chain has later parts, or "" if there is no such hole. */
   holeAfter: string;
-  /** RFC 3339: the database has then begun another chain, which has no base backup. "": it has not. */
+  /** The RFC 3339 time at which the database began another chain that has no base backup, or "" if it has not. */
   leftAt: string;
-  /** Why the target may lack some of what the receiver has. "": it does not. */
+  /** Why the target may lack some WAL that the receiver has, or "" if it has all of it. */
   unflushed: string;
 }
 
@@ -51,7 +55,8 @@ export async function searchBackup(caller: ArchiveCaller, volume: Volume, reques
   const { backups } = await callNode(request.node_id, 'backup-list', { repository, withSuspect: true }, { signal });
   const found = { ...chooseBackup(view, volume, request, backups), repository };
   const { base } = found.backup;
-  // Only a backup set names both a base backup and a moment.
+  // Naming a snapshot means that backup without WAL. Only a backup set (the backup of a stack) names both a snapshot
+  // and a time.
   if (!base || (request.backup.snapshot !== '' && request.backup.at === '')) return found;
   return { ...found, log: await new LogSearch(caller, { volume, request, repository, backups, base }).run() };
 }
@@ -110,7 +115,7 @@ class LogSearch {
     return withStoredUntil(parts, this.#origin?.backup_status.archive);
   }
 
-  /** Returns the sentence for `unflushed`. */
+  /** Has the receiver store its WAL. Returns the text for `FoundWal.unflushed`. */
   async #flush(): Promise<string> {
     const { view, signal } = this.#caller;
     const nodeId = this.#origin?.backup_status.archive?.node_id;
@@ -126,7 +131,10 @@ class LogSearch {
     }
   }
 
-  /** Commits that a restore leaves out cannot be added later. But without a user, the second attempt gives them up. */
+  /**
+   * Whether to fail rather than restore without the receiver's commits, which cannot be added later. An automatic
+   * restore gives them up on its second attempt.
+   */
   #isWorthWaiting(): boolean {
     const { volume, request } = this.#sought;
     const isRepeated = request.automatic && volume.backup_status.restore_failure !== '';
@@ -157,7 +165,10 @@ class LogSearch {
     };
   }
 
-  /** A promoted standby confirms commits before the leader has begun its chain. */
+  /**
+   * Returns the time for `FoundWal.leftAt`. A promotion counts if it is earlier, because a promoted standby confirms
+   * commits before the leader has begun its chain.
+   */
   #leftAt(): string {
     const [origin, { base }] = [this.#origin, this.#sought];
     const archive = origin?.backup_status.archive;

@@ -1,4 +1,7 @@
-/** The procedure that backs up the volumes of a stack as of one moment. Each operation ends with its result. */
+/**
+ * The procedure that backs up the volumes of a stack as of one moment, for a "backup set". Each volume's operation ends
+ * with its own result.
+ */
 import { must } from '../../../lib/assert.js';
 import { parseTime, rfc3339, sleep } from '../../../lib/clock.js';
 import { hasCode, messageOf, SwarmError, swarmError } from '../../../lib/errors.js';
@@ -54,8 +57,9 @@ interface StoredPart {
 }
 
 /**
- * Returns the part from which a restore of the set fills the volume. Members that begin with different dumps disagree
- * without noticing it. A stopped member has stored its files, which suit no other member.
+ * Returns the part from which a restore of the set fills the volume. With `same_dump`, all members of a clustered store
+ * use one dump, since members that start from different dumps disagree without noticing. A stopped member has stored
+ * its files instead, which suit no other member.
  */
 function chooseSource(view: StoreView, part: StoredPart, parts: readonly StoredPart[]): StoredPart {
   const findStore = ({ policy }: StoredPart): string | undefined => {
@@ -78,7 +82,7 @@ class SetBackup {
   readonly #run: Run;
   readonly #callNode: CallNode;
   readonly #signal: AbortSignal;
-  /** The moment by the clock of each database's node, which stamps its commits. */
+  /** The set's moment by the clock of each database's node, which timestamps its commits. */
   readonly #replayUntil = new Map<VolumeBackup, string>();
 
   constructor(run: Run, callNode: CallNode, signal: AbortSignal) {
@@ -87,7 +91,10 @@ class SetBackup {
     this.#signal = signal;
   }
 
-  /** Dumps are older than the moment, and live files newer. So a row has its file even with these methods. */
+  /**
+   * Takes dumps before the set's moment, and live files after it. So every file that a database row refers to is in the
+   * set, even with these methods.
+   */
   async carryOut(policy: StackBackupPolicy): Promise<Outcome> {
     const run = this.#run;
     const isLive = (volume: Volume): boolean => asPartOfSet(run.view, volume).policy.backup?.method === 'live';
@@ -114,7 +121,7 @@ class SetBackup {
     const run = this.#run;
     if (volumes.length > 0) run.beginParts(step, volumes);
     return mapConcurrently(volumes, limits.set_copies_max, async (each) => {
-      // After a pause or a change of the leader, its task or its node may need a moment.
+      // After a pause or a leader change, the volume's task or node may need a moment to become ready.
       await run.until(() => canBackUp(run.view, asPartOfSet(run.view, this.#stored(each))), limits.archive_patience_ms);
       const volume = asPartOfSet(run.view, this.#stored(each));
       const backup = new VolumeBackup(run.partFor(volume), planBackup(run.view, volume), this.#callNode);
@@ -124,7 +131,7 @@ class SetBackup {
     });
   }
 
-  /** Stops all writers of files at once. Returns the moment of the set. */
+  /** Stops all tasks that write files at once, and stores what they have changed. Returns the moment of the set. */
   async #pause(backups: readonly VolumeBackup[], policy: StackBackupPolicy): Promise<string> {
     const [run, signal] = [this.#run, this.#signal];
     const stopping = backups.filter(({ plan }) => methodOf(plan.policy).stopsTasks);
@@ -145,7 +152,7 @@ class SetBackup {
         this.#replayUntil.set(backup, time);
       }),
     ]);
-    // This write fails if another copy has become the true one, or another manager leads. Then nothing is confirmed.
+    // This write fails if another copy has become authoritative, or another manager leads. Then nothing is confirmed.
     await run.release();
     await Promise.all(passes.map(({ ended }) => ended));
     return moment;
@@ -171,7 +178,9 @@ class SetBackup {
     return { volumeId: volume.id, policy: backup.plan.policy, found, result };
   }
 
-  /** Resolves when the target alone can restore the database to `at`, as a new cluster must. */
+  /**
+   * Resolves when the backup target alone can restore the database to `at`, which is all that a new cluster would have.
+   */
   async #awaitWal({ run, plan }: VolumeBackup, base: Base, at: string): Promise<void> {
     const { view, clock, volume } = run;
     const [callNode, signal] = [this.#callNode, this.#signal];

@@ -1,4 +1,7 @@
-/** The procedure that restores the volumes of a backup set. It stages all of them before it replaces any. */
+/**
+ * The procedure that restores the volumes of a backup set (the backup of a whole stack). It restores all of them into
+ * staging volumes before it replaces any.
+ */
 import { must } from '../../../lib/assert.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -44,7 +47,8 @@ async function restore(run: Run, options: StageOptions): Promise<Outcome> {
   );
   await Promise.all(all.map(({ part }) => keepLastCommits(part, options)));
   await run.enter('staged', 'waiting for the services to stop');
-  // The hold ends with the commit. From then on, only the stop keeps the present version from the restored data.
+  // The hold, which stops the volumes' tasks, ends with the commit. From then on, only being stopped keeps the
+  // services' current version away from the restored data.
   await run.until(
     () =>
       view.stackBackups.get(operation.stack)?.operation?.phase === 'replacing' &&
@@ -67,14 +71,17 @@ async function restore(run: Run, options: StageOptions): Promise<Outcome> {
   };
 }
 
-/** For a folder that had only the project's files. Its next task puts them there again. */
+/** Stages an empty volume, for a folder that had only the project's files. Its next task puts them there again. */
 async function stageNothing({ volume, operation, signal }: VolumeRun, { callNode }: StageOptions): Promise<StagedData> {
   const staging = stagingName(volume.name, operation);
   await callNode(operation.node_id, 'staging-create', { volume: volume.name, staging }, { signal });
   return { staging, moment: volume.created_at, choice: null };
 }
 
-/** Dumps and base backups are loaded by the services and commands of the set, which the cluster does not have yet. */
+/**
+ * Returns a run for each volume, with a view that has the set's services. Dumps and base backups are loaded by the
+ * services and commands of the set, which the cluster does not have yet.
+ */
 function partsOf(run: Run): VolumeRun[] {
   const whole = run.view.stackBackups.get(run.operation.stack)?.operation;
   if (whole?.id !== run.operation.id) throw swarmError('CANCELLED', { why: 'the operation has ended' });

@@ -1,4 +1,4 @@
-/** Fills a staging volume with a backup. The volume and its tasks notice nothing. */
+/** Restores a backup into a temporary staging volume. The real volume and its tasks are not affected. */
 import { MINUTE, parseTime, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { formatSpan } from '../../../lib/format.js';
@@ -32,7 +32,7 @@ export interface StageOptions {
 
 export interface Staged extends Found, Completeness {
   staging: string;
-  /** Brings back the same data, also after later backups have failed. */
+  /** A choice that restores the same data again, even after later backups have failed. */
   choice: BackupChoice;
   replayed: Replayed | undefined;
   checked: string | undefined;
@@ -43,7 +43,7 @@ const KINDS: Record<StoredBackup['kind'], { step: string; loaderOf?: LoaderOf }>
   files: FILES,
   dump: { step: 'loading the dump', loaderOf: loaderOfDump },
   base: { step: 'restoring the database from its backup and its WAL', loaderOf: loaderOfBase },
-  // The node refuses these two.
+  // The node rejects these two kinds.
   upload: FILES,
   set: FILES,
 };
@@ -51,7 +51,7 @@ const KINDS: Record<StoredBackup['kind'], { step: string; loaderOf?: LoaderOf }>
 export const stage = (run: VolumeRun, options: StageOptions): Promise<Staged> =>
   withPool({ ...options, clock: run.clock }, run.operation.id, (pooled) => stageInPool(run, pooled));
 
-/** For several volumes, whose caller has one pool for all of them. */
+/** Like `stageBackup`, for a caller that shares one pool of restic containers among several volumes. */
 export function stageInPool(run: VolumeRun, { callNode, random, pullOrCopy }: StageOptions): Promise<Staged> {
   const { volume, operation, view, clock } = run;
   const restore = { ...operation, backup: operation.backup ?? makeBackupChoice() };
@@ -99,7 +99,10 @@ const choiceOf = ({ repository, backup, log }: Found, { allow_partial }: BackupC
   allow_partial,
 });
 
-/** Throws RESTORE_INCOMPLETE, unless the user has accepted that. */
+/**
+ * Returns how complete the restored data is. Throws RESTORE_INCOMPLETE if commits are missing, unless the user has
+ * accepted that.
+ */
 function judged(
   { name }: Volume,
   { kind, backup: choice }: RestoreRequest,
@@ -117,7 +120,7 @@ function judged(
   throw swarmError('RESTORE_INCOMPLETE', { name, moment: toSecond(moment), shortfall, advice });
 }
 
-/** Says what was staged, after the word "from". */
+/** Describes what was staged, as a phrase that can follow "restored from". */
 export function described({ backup, log, moment }: Staged, now: Millis): string {
   const name = `the ${backup.suspect ? 'suspect ' : ''}backup ${shortSnapshot(backup.snapshot)}`;
   const ms = now - parseTime(moment);
@@ -125,7 +128,7 @@ export function described({ backup, log, moment }: Staged, now: Millis): string 
   return `${name} of ${toSecond(moment)} (${ms < 2 * MINUTE ? 'about a minute' : formatSpan(ms)} old)`;
 }
 
-/** Returns sentences about what the data may lack. `at`: the moment that was asked for, or "". */
+/** Returns sentences about what the restored data may lack. `at` is the requested time, or "". */
 export function reservations({ passedOver, log, replayed, shortfall }: Staged, at: string): string[] {
   return [
     at !== '' && !log && `That is the last one before ${toSecond(at)}`,

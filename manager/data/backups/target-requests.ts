@@ -55,7 +55,7 @@ export class BackupTargetApi {
     const { view } = this.#store;
     const object = withRecoveryKey(makeBackupTarget({ id: newId(this.#random), spec }), recovery_key);
     const { name } = object.spec;
-    // These refusals come before the test, which takes time and writes to the target.
+    // These checks come before the test, which takes time and writes to the target.
     checkAvailable(knownFeatures, view, 'Change', { backup_target: object });
     checkBackupTarget(object.spec);
     checkCount('backup targets', [...view.backupTargets.values(), object], limits.backup_targets_max);
@@ -95,7 +95,9 @@ export class BackupTargetApi {
     if (init) await this.#forgetRepositories(id);
     return { warnings, node: tested.node, target: this.get(id) };
   }
-  /** Frees the password for volumes, if the user has deleted the managers' backups. Returns warnings. */
+  /**
+   * Frees the target's password for use by volumes, if the user has deleted the managers' backups. Returns warnings.
+   */
   async #forgetManagers(target: BackupTarget, signal: AbortSignal): Promise<string[]> {
     const { view } = this.#store;
     const repository = ownRepository(view, target, MANAGERS);
@@ -164,13 +166,16 @@ export class BackupTargetApi {
 
 const changed = (object: BackupTarget): StoreChange => ({ action: 'update', kind: 'backup_target', object });
 
-/** No answer shows credentials, so a client can send only those that change. */
+/** Responses never show credentials, so a client sends only those that change. */
 function withCredentials(spec: BackupTargetSpec, { credentials: old }: BackupTargetSpec): BackupTargetSpec {
   const given = Object.entries(spec.credentials ?? {}).filter(([, value]) => value !== '');
   return { ...spec, credentials: old && { ...old, ...Object.fromEntries(given) } };
 }
 
-/** `given`: "" for none. Earlier keys stay, since earlier sets need them. */
+/**
+ * Adds a recovery key, which encrypts the secrets in backup sets. `given` is "" for none. Earlier keys are kept, since
+ * earlier sets need them.
+ */
 function withRecoveryKey(target: BackupTarget, given = ''): BackupTarget {
   const key = given.trim();
   const [least, most] = [limits.recovery_key_length_min, limits.recovery_key_length_max];
@@ -207,7 +212,7 @@ function usersOf(view: StoreView, target: string): string | undefined {
   );
 }
 
-/** No refusal repeats a credential. */
+/** No error message contains a credential. */
 function checkBackupTarget(spec: BackupTargetSpec): void {
   if (!isServiceName(spec.name))
     throw invalid(

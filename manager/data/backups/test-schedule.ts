@@ -1,4 +1,4 @@
-/** When a scheduled test of a restore begins, and when it gives way to a backup. Pure. */
+/** Decides when a scheduled restore test begins, and when it is cancelled in favor of a backup. Pure. */
 import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { formatWait } from '../../../lib/format.js';
 import { limits } from '../../../lib/limits.js';
@@ -20,7 +20,10 @@ type Step = ReturnType<typeof followSchedule>;
 
 export const hasTests = ({ in_use, policy }: Volume): boolean => in_use && Boolean(policy.backup?.test_schedule);
 
-/** Like `followSchedule`, for a volume that has no backup to begin. The first test follows the first good backup. */
+/**
+ * Like `decideScheduledBackup`, for the tests of a volume that has no backup due. The first test follows the first good
+ * backup.
+ */
 export function followTests(context: Context, volume: Volume): Step {
   const { view, now, newId } = context;
   const { operation, policy, node_id, backup_status: status } = volume;
@@ -40,7 +43,7 @@ export function followTests(context: Context, volume: Volume): Step {
   };
 }
 
-/** A good backup in an earlier target does not count. A log that lacks its base backup gets that first. */
+/** A good backup in an earlier target does not count. A WAL archive that lacks its base backup must get that first. */
 function hasGoodBackup(view: StoreView, volume: Volume): boolean {
   const { policy, backup_status: status } = volume;
   if (status.archive?.has_base === false) return false;
@@ -48,7 +51,7 @@ function hasGoodBackup(view: StoreView, volume: Volume): boolean {
   return !isNew(status, repositoryOf(view, volume, makeBackupChoice()));
 }
 
-/** Returns when the test of the last scheduled run is tried again. Infinity: not at all. */
+/** Returns when to retry the test of the last scheduled run, or Infinity for never. */
 function retryAt({ history, backup_status: status }: Volume, now: Millis): Millis {
   const tries = history.filter((past) => isScheduledTest(past) && past.requested_at >= status.test_turn);
   const last = tries.at(-1);
@@ -57,7 +60,7 @@ function retryAt({ history, backup_status: status }: Volume, now: Millis): Milli
   return waitsUntil(parseTime(last.ended_at), pause, now);
 }
 
-/** A node runs one at a time, since each takes as much of its disk and memory as the service does. */
+/** A node runs one test at a time, since each takes as much disk and memory as the service does. */
 function hasRoom(view: StoreView, nodeId: string): boolean {
   const running = [...view.volumes.values()].flatMap(({ operation }) =>
     operation && isScheduledTest(operation) ? [operation.node_id] : [],

@@ -1,4 +1,8 @@
-/** The steps of one volume's backup. backup.ts and set-backup.ts put them in their order. */
+/**
+ * The steps of one volume's backup, which backup.ts and set-backup.ts run in order. Each pass stores a snapshot, but
+ * only a confirmed snapshot counts as a backup. A backup is "suspect" if it is empty, or much smaller than the last
+ * good one.
+ */
 import { must } from '../../../lib/assert.js';
 import type { Millis } from '../../../lib/clock.js';
 import { MARKS_LEVEL } from '../../../model/features/table.js';
@@ -36,7 +40,7 @@ export class VolumeBackup {
   readonly #callNode: CallNode;
   readonly #began: Millis;
   #stored: ResultOf<'backup-store'> | undefined;
-  /** Those that counted before this one. */
+  /** The good backups that the repository had before this one. */
   #good: StoredBackup[] = [];
 
   constructor(run: VolumeRun, plan: BackupPlan, callNode: CallNode) {
@@ -46,7 +50,10 @@ export class VolumeBackup {
     this.#began = run.clock.now();
   }
 
-  /** With `stop`, this pass also proves the image, the password and the target before any task is stopped. */
+  /**
+   * Stores the data while the tasks run. With the method `stop`, this also verifies the image, the password and the
+   * target before any task is stopped.
+   */
   async firstPass(signal: AbortSignal): Promise<void> {
     const { run } = this;
     const { policy, repository, pass } = this.plan;
@@ -54,19 +61,20 @@ export class VolumeBackup {
     const create = isNew(run.volume.backup_status, repository);
     const { backups } = await this.#store(driverOf(policy).step, { ...pass, create }, signal);
     if (create) await run.update((volume) => withStatus(volume, withRepository(volume.backup_status, repository)));
-    // The repository is the measure. The record may be from a backup of the managers, or about another target or method.
+    // Compare with the repository, not the volume's record, which may be from a backup of the managers, or about
+    // another target or method.
     this.#good =
       backups ?? (await this.#callNode(run.volume.node_id, 'backup-list', { repository }, { signal })).backups;
   }
 
-  /** Fails if a task uses the volume. */
+  /** Stores what has changed since the first pass. Fails if a task uses the volume. */
   async secondPass(signal: AbortSignal, cues?: CueOptions): Promise<void> {
     const { name, mark } = this.run.volume;
     const source = { kind: 'files', volume: name, atRest: true, mark } as const;
     await this.#store('storing what has changed', { source, create: false }, signal, cues);
   }
 
-  /** Lets the last pass count, and removes the backups that have expired. */
+  /** Confirms the snapshot of the last pass, and removes the backups that have expired. */
   async confirm(signal: AbortSignal, keptSets?: KeptSets): Promise<ConfirmedBackup> {
     const { volume, operation, view } = this.run;
     const { policy, repository, pass } = this.plan;
@@ -78,7 +86,7 @@ export class VolumeBackup {
       : isSuspect(size, this.#good, volume.backup_status.empty_accepted);
     const suspect = hasShrunk && !operation.accept;
     const node = view.nodes.get(volume.node_id);
-    // Such a node would confirm it as a good one, and remove others for it.
+    // An older node would confirm a suspect backup as a good one, and expire others for it.
     if (suspect && (!node || nodeLevel(node) < MARKS_LEVEL)) {
       this.warnings.push(
         `${shownNode(view, volume.node_id)} runs an older version of swarm-ts, so only restic itself can list and restore it`,
@@ -92,7 +100,7 @@ export class VolumeBackup {
     return confirmed.backup;
   }
 
-  /** Returns the record with the result. */
+  /** Returns the volume's record with the result of the backup. */
   recorded(volume: Volume, backup: ConfirmedBackup): Volume {
     const status = backup.suspect
       ? withSuspectBackup(volume.backup_status, backup, this.#began)
@@ -135,8 +143,9 @@ export class VolumeBackup {
 }
 
 /**
- * Nobody has asked for the first base backup of a chain, and after a restore the user may want to try another moment.
- * The backups of a database that has replaced another by accident must not push out those of the real one.
+ * Whether this backup may make older ones expire. The first base backup of a WAL history may not: nobody has requested
+ * it, and after a restore the user may want to try another time. Nor may the backups of a database that has replaced
+ * another by accident.
  */
 function mayExpireOthers({ volume, operation }: VolumeRun): boolean {
   const { archive } = volume.backup_status;

@@ -1,8 +1,9 @@
 /**
- * The filesets on this manager's disk.
+ * Stores filesets on this manager's disk. A fileset is one mounted file or folder of a user's project, packed into one
+ * file and identified by its stack and digest. An upload in progress is a "draft".
  *
- * Owns: its folder, which it makes when the first fileset arrives. Never: keeps one that it has not verified and
- * flushed, or fills the disk.
+ * Owns: its folder, which it creates when the first fileset arrives. Never: keeps a fileset that it has not verified
+ * and flushed, or fills the disk.
  */
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync, readdirSync } from 'node:fs';
@@ -18,17 +19,17 @@ import type { FilesetChunk } from '../../../proto/gen/swarm/v1/FilesetChunk.js';
 import type { FilesetRef } from '../../../proto/gen/swarm/v1/FilesetRef.js';
 
 const shortHash = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 32);
-/** The name of its file. */
+/** Returns the name of the fileset's file. */
 export const keyOf = ({ stack, digest }: FilesetRef): string =>
   `${shortHash(stack)}.${isDigest(digest) ? digest : shortHash(digest)}`;
 
-/** Content that cannot be compressed grows a little. */
+/** Content that cannot be compressed grows a little when it is packed. */
 const PACKED_BYTES_MAX = 1.01 * (limits.fileset_bytes_max + limits.fileset_manifest_bytes_max);
 
 export class FilesetStore {
   readonly #folder: string;
   readonly #clock: Clock;
-  /** When each file was last needed, by the monotonic clock. It has the drafts too. */
+  /** When each file, including drafts, was last needed, by the monotonic clock. */
   readonly #usedAt = new Map<string, Millis>();
   #downloads = 0;
 
@@ -41,7 +42,9 @@ export class FilesetStore {
   get isEmpty(): boolean {
     return this.#usedAt.size === 0;
   }
-  /** Counts as a use. Asks the disk, since somebody may have emptied the folder. */
+  /**
+   * Whether the fileset is stored. This counts as a use. Checks the disk, since somebody may have emptied the folder.
+   */
   has(fileset: FilesetRef): boolean {
     const key = keyOf(fileset);
     if (!this.#usedAt.has(key) || !existsSync(this.#pathOf(key))) return false;
@@ -63,7 +66,7 @@ export class FilesetStore {
       await file.close();
     }
   }
-  /** Returns the packed file after it was verified. Throws FILESET_MISSING. */
+  /** Verifies the packed file, and opens it for reading. Throws FILESET_MISSING. */
   async packed(fileset: FilesetRef): Promise<{ size: number; content: AsyncIterable<Buffer> }> {
     await this.#checked(fileset, verifyFileset);
     const path = this.#pathOf(keyOf(fileset));
@@ -74,7 +77,7 @@ export class FilesetStore {
     return this.#checked(fileset, (packed, digest) => readFileset(packed, digest, ({ manifest }) => manifest));
   }
 
-  /** Adds a chunk of an upload. One that came before is no error. Throws FILESET_DAMAGED, FILESET_NO_ROOM. */
+  /** Adds a chunk of an upload. A repeated chunk is not an error. Throws FILESET_DAMAGED and FILESET_NO_ROOM. */
   async append(fileset: FilesetRef, upload: string, offset: number, { data, is_last }: FilesetChunk): Promise<void> {
     if (this.has(fileset)) return;
     const draft = `${keyOf(fileset)}.draft-${shortHash(upload)}`;
@@ -95,7 +98,7 @@ export class FilesetStore {
       throw isDiskFull(error) ? swarmError('FILESET_NO_ROOM', {}, { cause: error }) : error;
     }
   }
-  /** Stores the copy of another manager. */
+  /** Stores a whole packed fileset, such as one downloaded from another manager. */
   async save(fileset: FilesetRef, packed: AsyncIterable<Buffer>): Promise<void> {
     const upload = `download ${++this.#downloads}`;
     let offset = 0;
@@ -106,7 +109,10 @@ export class FilesetStore {
     await this.append(fileset, upload, offset, { data: Buffer.alloc(0), is_last: true });
   }
 
-  /** Stores the fileset with this manifest, from the files of others. Throws FILESET_MISSING, and as `append`. */
+  /**
+   * Builds and stores the fileset with the manifest `text`, from the files of the stored filesets `parts`. Throws
+   * FILESET_MISSING, and the errors of `append`.
+   */
   async assemble(stack: string, text: string, parts: readonly string[]): Promise<FilesetRef> {
     const made = { stack, digest: digestOf(text) };
     const from = async (opened: readonly Fileset[]): Promise<void> => {
@@ -120,7 +126,7 @@ export class FilesetStore {
     return made;
   }
 
-  /** Removes what nothing has used for some time. */
+  /** Removes the files that have not been used for some time. */
   async sweep(): Promise<void> {
     const before = this.#clock.monotonic() - limits.fileset_keep_ms;
     for (const [name, usedAt] of this.#usedAt) if (usedAt < before) await this.#remove(name);
@@ -134,7 +140,7 @@ export class FilesetStore {
     this.#usedAt.delete(draft);
     this.#use(keyOf(fileset));
   }
-  /** A damaged file is removed, so that another manager's copy takes its place. */
+  /** Reads a fileset with `read`. A damaged file is removed, so that another manager's copy replaces it. */
   async #checked<Result>(
     fileset: FilesetRef,
     read: (packed: AsyncIterable<Buffer>, digest: string) => Promise<Result>,

@@ -1,5 +1,7 @@
 /**
- * Keeps this manager's filesets in step with the store, and with the other managers.
+ * Replicates filesets between managers, outside raft. A fileset is one mounted file or folder of a user's project, as a
+ * deploy uploads it. This manager fetches the filesets that the store refers to, removes the rest, and serves them to
+ * nodes.
  *
  * Watches: services and revisions. Never: sets a timer while no service has project files.
  */
@@ -70,7 +72,7 @@ export class Filesets {
       Read: handler(async (request, { caller }) => {
         await this.#checkReader(request, caller);
         return this.disk.read(request.fileset ?? NO_FILESET, request.offset).catch((error: unknown) => {
-          this.reconcileIn(limits.fileset_retry_ms); // its copy may have turned out to be damaged
+          this.reconcileIn(limits.fileset_retry_ms); // the local copy may have been removed as damaged
           throw error;
         });
       }),
@@ -78,7 +80,7 @@ export class Filesets {
     };
   }
 
-  /** Gets the fileset from another manager, unless this one has it. Throws as `downloadFileset`. */
+  /** Fetches the fileset from another manager, unless this one has it. Throws the errors of `downloadFileset`. */
   fetch(fileset: FilesetRef): Promise<void> {
     if (this.disk.has(fileset)) return Promise.resolve();
     const key = keyOf(fileset);
@@ -94,7 +96,10 @@ export class Filesets {
     return running;
   }
 
-  /** Resolves when a majority of the managers has these filesets, which this one has. Throws FILESET_NOT_REPLICATED. */
+  /**
+   * Resolves when a majority of the managers has these filesets, which this manager must have. Throws
+   * FILESET_NOT_REPLICATED.
+   */
   replicate(filesets: readonly FilesetRef[]): Promise<void> {
     const peers = filesets.length > 0 ? this.#peers() : [];
     const needed = Math.floor((peers.length + 1) / 2);
@@ -121,7 +126,7 @@ export class Filesets {
     }
   }
 
-  /** An earlier time wins. */
+  /** Schedules a reconciliation after `delay`, unless an earlier one is scheduled already. */
   reconcileIn(delay: Millis): void {
     const { clock, log } = this.#options;
     const at = clock.monotonic() + delay;
@@ -154,7 +159,7 @@ export class Filesets {
     const { store, barrier } = this.#options;
     if (caller.kind === 'node' && caller.role === 'manager') return;
     const isOwn = (): boolean => caller.kind === 'node' && mayRead(store.view, caller.nodeId, fileset ?? NO_FILESET);
-    if (!isOwn()) await barrier(); // the node may have its task from a manager that is ahead of this one
+    if (!isOwn()) await barrier(); // the node's task may come from a manager that is ahead
     if (!isOwn()) throw swarmError('METHOD_REFUSED', { method: 'Filesets.Read', detail: "is for a node's own tasks" });
   }
   #peers(): string[] {

@@ -1,3 +1,7 @@
+/**
+ * Decides which filesets (uploaded files and folders of users' projects) the managers must keep, and which of them a
+ * node may read.
+ */
 import { foldersOf } from '../../../model/project/folder-versions.js';
 import { filesetsOf } from '../../../model/project/mounts.js';
 import type { FilesetRef } from '../../../proto/gen/swarm/v1/FilesetRef.js';
@@ -5,7 +9,9 @@ import type { ServiceSpec, StackBackup, StackRevision } from '../../../proto/typ
 import { projectVersionsFor } from '../../rules/objects/folder-versions.js';
 import type { StoreView } from '../../store/types.js';
 
-/** Returns the filesets that a task, a service or a rollback may need, each once. Those of services come first. */
+/**
+ * Returns the filesets that a task, a service or a rollback may need, without duplicates. Those of services come first.
+ */
 export function neededFilesets(view: StoreView): FilesetRef[] {
   const specs = [
     ...[...view.services.values()].flatMap(({ spec, previous_spec }) => (previous_spec ? [spec, previous_spec] : spec)),
@@ -31,8 +37,8 @@ const restoredSpecs = (record: StackBackup | undefined): ServiceSpec[] =>
   record?.operation?.services.map(({ spec }) => spec) ?? [];
 
 /**
- * Whether a task of the node mounts the fileset or another version of its folder, or the container in which the node
- * restores a backup does.
+ * Whether the node needs the fileset: one of its tasks mounts it or another version of the same folder, or the
+ * container in which the node restores a backup mounts it.
  */
 export function mayRead(view: StoreView, nodeId: string, { stack, digest }: FilesetRef): boolean {
   const restoring = [...view.volumes.values()].filter(
@@ -48,7 +54,7 @@ export function mayRead(view: StoreView, nodeId: string, { stack, digest }: File
     return restoredSpecs(record).filter(({ name }) => name === loader);
   });
   const tasks = [...view.tasks.byNode(nodeId)];
-  // The wanted version may have changed again since the node has heard of it.
+  // All versions of a folder count, since its desired version may have changed again since the node was told.
   const ofFolders = projectVersionsFor(view, tasks).folders.flatMap((folder) => [
     { stack: folder.stack, digest: folder.version.digest },
     ...view.stackRevisions.byStack(folder.stack).flatMap((revision) => folderFilesets(revision, folder.version.volume)),

@@ -1,4 +1,7 @@
-/** The calls of `Control` with which a deploy sends project files, and asks what they would change. */
+/**
+ * Serves the calls of `Control` with which a deploy uploads project files, and previews what they would change. Each
+ * mounted file or folder of a project is uploaded as one "fileset", identified by its digest.
+ */
 import type { Clock } from '../../../lib/clock.js';
 import { hasCode, SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -43,11 +46,11 @@ export class FilesetApi {
     this.#options = options;
   }
 
-  /** Returns the digests that this manager lacks. A majority has the others. */
+  /** Returns the digests that this manager lacks, after making sure that a majority of the managers has the others. */
   async commit({ stack, digests, assembled_manifest: assembled }: CommitFilesetsRequest): Promise<string[]> {
     const filesets = this.#options.filesets();
     const all = digests.map((digest) => ({ stack, digest }));
-    // What the store refers to has had its majority, but this manager may not belong to that.
+    // A fileset that the store refers to was replicated to a majority, but this manager may not be part of it.
     const known = new Set(neededFilesets(this.#options.store.view).map(keyOf));
     await Promise.allSettled(all.filter((one) => known.has(keyOf(one))).map((one) => filesets.fetch(one)));
     const present = all.filter((one) => filesets.disk.has(one));
@@ -84,7 +87,10 @@ export class FilesetApi {
       ...(request.with_manifest && { manifest: Buffer.from(manifestText(wanted)) }),
     };
   }
-  /** The nodes of running tasks are asked too, since a first write takes a while to get its record. */
+  /**
+   * Asks the nodes with the volume's data about merge conflicts. The nodes of running tasks are asked too, since a
+   * first write takes a while to reach the volume's record.
+   */
   async #previewMerge(
     question: RequestOf<'project-merge-preview'>,
     signal: AbortSignal,
@@ -104,7 +110,10 @@ export class FilesetApi {
     };
   }
 
-  /** Asks the node with the true copy. Without a record, any node may have a volume that a user has filled. */
+  /**
+   * Asks the node with each volume's data. If a volume has no record, asks all nodes, since any may have a volume that
+   * a user has filled.
+   */
   async findVolumes(
     { stack, names }: FindProjectVolumesRequest,
     signal: AbortSignal,
@@ -139,7 +148,7 @@ export class FilesetApi {
     };
   }
 
-  /** Returns undefined if no manager that answers has it. */
+  /** Returns undefined if no reachable manager has the fileset. */
   async #manifestOf(fileset: FilesetRef): Promise<Manifest | undefined> {
     if (fileset.digest === '') return undefined;
     const filesets = this.#options.filesets();
@@ -176,7 +185,7 @@ export class FilesetApi {
 
 function differences(before: Manifest, after: Manifest): Pick<PreviewFilesetResponse, 'added' | 'changed' | 'removed'> {
   const paths = changedPaths(before, after);
-  // A folder that comes or goes with its files says nothing new.
+  // A folder that is added or removed together with its files is not listed itself.
   const parents = new Set(paths.map(parentOf));
   const shown = paths.filter((path) => !parents.has(path) || (before.has(path) && after.has(path)));
   return {

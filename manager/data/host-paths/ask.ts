@@ -24,10 +24,10 @@ export interface Question {
   timeout?: Millis;
 }
 
-/** By the id of a node, and then by path. */
+/** Keyed by node id, and then by path. */
 export type Findings = ReadonlyMap<string, ReadonlyMap<string, PathFinding>>;
 
-/** Returns a finding for each path of each question. Those of a node that does not answer are `unknown`. */
+/** Returns a finding for each path of each query. The findings of a node that does not answer are `unknown`. */
 export async function askNodes(
   options: AskOptions,
   questions: readonly Question[],
@@ -68,7 +68,7 @@ async function answerTo(
 
 const CONTENTS: readonly PathFinding['content'][] = ['missing', 'empty', 'files', 'file', 'special'];
 
-/** A worker may answer anything, and findings are stored. */
+/** A worker may answer anything, and findings are written to the store. */
 const checked = (finding: Partial<PathFinding> | undefined): PathFinding =>
   finding?.content && CONTENTS.includes(finding.content)
     ? { content: finding.content, shared: finding.shared === true, real_path: checkRealPath(finding.real_path) }

@@ -7,13 +7,13 @@ import type { Node } from '../../../proto/types.js';
 import type { Store } from '../../store/types.js';
 import { askNodes, type AskOptions } from './ask.js';
 
-/** Returns the clean form of a request's path. Throws REQUEST_UNFIT. */
+/** Returns the normalized form of a request's path. Throws REQUEST_UNFIT. */
 export function checkedHostPath(path: string): string {
   if (posix.isAbsolute(path) && !path.includes('\0')) return cleanPath(path);
   throw swarmError('REQUEST_UNFIT', { field: 'path', value: path, expected: 'it must be an absolute path' });
 }
 
-/** Serves the call FindHostPaths. Throws REQUEST_UNFIT. */
+/** Serves the call FindHostPaths, which returns the nodes that have each path. Throws REQUEST_UNFIT. */
 export async function findHostPaths(
   options: AskOptions & { store: Pick<Store, 'view'> },
   request: FindHostPathsRequest,

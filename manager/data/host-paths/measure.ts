@@ -1,4 +1,7 @@
-/** Finds the node whose data a conversion would copy, and how much that is. Changes nothing. */
+/**
+ * Measures a host folder for a conversion (a deploy that copies the folder into a volume): finds the node with its
+ * data, and how large that is. Changes nothing.
+ */
 import { sleep, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -41,7 +44,10 @@ interface Answer {
 
 const listNames = (answers: readonly Answer[]): string[] => answers.map(({ node }) => nodeName(node));
 
-/** Asks again while a node that may have the data has not answered. Other nodes cost no more than the first question. */
+/**
+ * Returns the nodes that have the path's data. Retries while a node that may have the data has not answered. Other
+ * nodes are asked only once.
+ */
 async function awaitHolders(options: Options, path: string, signal: AbortSignal): Promise<Answer[]> {
   const { clock, store } = options;
   const answers = new Map<string, Answer>();

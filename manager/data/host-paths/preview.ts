@@ -8,7 +8,7 @@ import type { StoreView } from '../../store/types.js';
 import { askNodes, type AskOptions } from './ask.js';
 import { answered } from './records.js';
 
-/** Slots whose paths a preview asks about, if these depend on the slot. */
+/** How many slots a preview asks about, if the paths are templates that depend on the slot. */
 const SLOTS_MAX = 100;
 
 function pathsOf(spec: ServiceSpec, view: StoreView): string[] {
@@ -20,7 +20,10 @@ function pathsOf(spec: ServiceSpec, view: StoreView): string[] {
   );
 }
 
-/** Returns the store as it would be after the nodes have been asked about the paths of these services. */
+/**
+ * Asks the nodes about the bind-mounted paths of these services, and returns a view of the store that has their
+ * answers. Stores nothing.
+ */
 export async function withFreshPaths(
   options: AskOptions,
   view: StoreView,

@@ -1,4 +1,7 @@
-/** Decides what `Node.host_paths` should say, from the tasks and from the answers of the nodes. Pure. */
+/**
+ * Computes `Node.host_paths`, the record of what each node has at the sources of bind mounts, from the tasks and the
+ * nodes' answers. Pure.
+ */
 import { limits } from '../../../lib/limits.js';
 import { bindsOf, followsData } from '../../../model/host-paths/binds.js';
 import { UNKNOWN, type PathFinding } from '../../../model/host-paths/calls.js';
@@ -12,26 +15,26 @@ import { causeOf } from '../../rules/volumes/host-path-terms.js';
 import type { StoreView } from '../../store/types.js';
 
 export interface Need {
-  /** The latest cause among the tasks that mount the path. */
+  /** The store version of the latest change that led to a task that mounts the path. Answers must be newer. */
   specVersion: number;
-  /** One of them waits for its paths. */
+  /** Whether one of those tasks is waiting for its paths. */
   isAwaited: boolean;
 }
 
-/** Says that a task has written to a path. With a `service`, the data there is that service's. */
+/** Records that a task has written to a path. If `service` is set, the data there belongs to that service. */
 interface Write {
   path: string;
   service: string | undefined;
 }
 
-/** What the tasks in the store say about paths. */
+/** Collects which host paths the stored tasks mount and have written to. */
 export class Usage {
   readonly #view: StoreView;
-  /** By the id of the one node that matters, or "" for all, and then by path. */
+  /** Keyed by the id of the only node that matters (or "" for all nodes), and then by path. */
   readonly #needs = new Map<string, Map<string, Need>>();
-  /** By the id of the node. */
+  /** Keyed by node id. */
   readonly #writes = new Map<string, Write[]>();
-  /** By path, and then by the name of a service that has its data on one node: the id of that node. */
+  /** The node with the data, by path and then by service name, for services that have their data on one node. */
   readonly #homes = new Map<string, Map<string, string>>();
 
   constructor(view: StoreView) {
@@ -61,7 +64,7 @@ export class Usage {
     return needs;
   }
 
-  /** Returns the node's entries. `answers`: what it has just said, if it was asked. */
+  /** Returns the node's new entries. `answers` are what it has just reported, if it was asked. */
   entriesOf(node: Node, answers: ReadonlyMap<string, PathFinding> = new Map()): HostPath[] {
     const needs = this.needsOf(node);
     const entries = new Map(node.host_paths.map((entry) => [entry.path, entry]));
@@ -93,7 +96,10 @@ export class Usage {
     needs.set(path, merged(need, needs.get(path)));
   }
 
-  /** Leaves out the services that have moved to another node, and the oldest of those that were removed. */
+  /**
+   * Returns the services with data at the path, without those that have moved to another node, and without the oldest
+   * removed ones.
+   */
   #servicesOf({ id }: Node, { path, services }: HostPath): string[] {
     const here = services.filter((name) => (this.#homes.get(path)?.get(name) ?? id) === id);
     const forgotten = here
@@ -123,7 +129,10 @@ const blank = (path: string): HostPath => ({
   asked_after: 0,
 });
 
-/** Without an answer, the last one stays. But a folder that a task writes to may have been filled since. */
+/**
+ * Returns the node's entry for the path after an answer. For an `unknown` answer the last one is kept, except that an
+ * empty folder that a task writes to is assumed to have files by now.
+ */
 export function answered(node: Node, path: string, answer: PathFinding, specVersion: number): HostPath {
   const last = entryOf(node, path) ?? blank(path);
   const kept: Partial<PathFinding> = last.written && isBare(last) ? { content: 'files' } : {};

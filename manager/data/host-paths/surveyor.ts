@@ -1,4 +1,7 @@
-/** The loop that keeps `Node.host_paths`. README.md has its rules. */
+/**
+ * The leader's loop that maintains `Node.host_paths`: it asks the nodes what they have at the sources of bind mounts,
+ * so that the scheduler can place tasks where their folders are. README.md has its rules.
+ */
 import type { Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { eachInSteps, inSlices, mapInSteps } from '../../../lib/slices.js';
@@ -16,16 +19,16 @@ import type { Watches } from '../../store/watches.js';
 import { askNodes, type Findings, type Question } from './ask.js';
 import { Usage } from './records.js';
 
-/** The only key. The answers of all nodes are stored together, or the fastest node would get all tasks. */
+/** The loop has a single key. The answers of all nodes are stored together, or the fastest node would get all tasks. */
 const ALL = '';
 
 export class HostPathSurveyor extends KeyedLoop<LoopOptions & { callNode: CallNode }> {
   readonly name = 'host-path-surveyor';
   /** Nodes whose answers may be out of date. */
   readonly #stale = new Set<string>();
-  /** Whether a task or a record had a path at the last run. In most clusters, none has. */
+  /** Whether any task or node entry had a host path in the last run. In most clusters, none has. */
   #isInUse = false;
-  /** When the paths that tasks wait for are asked about next, and the pause after that. */
+  /** When to poll the paths that tasks are waiting for, and the delay until the poll after that. */
   #poll = { at: 0, pause: 0 };
   #recheckAt: Millis = 0;
 
@@ -108,11 +111,11 @@ export class HostPathSurveyor extends KeyedLoop<LoopOptions & { callNode: CallNo
     return questions.filter(({ paths }) => paths.length > 0);
   }
 
-  /** `asked`: the nodes as they were before the questions. */
+  /** `queriedNodes` are the nodes as they were before the queries. */
   async #record(usage: Usage, asked: readonly Node[], findings: Findings): Promise<void> {
     if (this.jobs.signal.aborted) return;
     const { store, clock } = this.options;
-    // Only this loop writes the entries, so they follow from the node as it was.
+    // Only this loop writes the entries, so they can be computed from the node as it was.
     const decide = (node: Node) => ({ node, entries: usage.entriesOf(node, findings.get(node.id)) });
     const decided = await inSlices(mapInSteps(asked, decide), clock);
     const changed = decided.filter(({ node, entries }) => !sameMessage(entries, node.host_paths));
@@ -129,7 +132,7 @@ export class HostPathSurveyor extends KeyedLoop<LoopOptions & { callNode: CallNo
 const hasRestarted = (old: Node, node: Node): boolean =>
   canAnswer(old) !== canAnswer(node) || old.description?.boot_id !== node.description?.boot_id;
 
-/** Whether the task's new state means that its node may have something else at its paths. */
+/** Whether the task's new state means that the content of its paths may have changed. */
 function tellsOfPaths(task: Task): boolean {
   const { state } = task.status;
   if (state === 'rejected') return true;

@@ -1,4 +1,7 @@
-/** What the record knows of the volumes of standbys, and when one may be deleted. Pure. */
+/**
+ * Tracks the "clones" of a database, and decides when one may be deleted. A clone is the copy of the primary's data in
+ * a standby's volume. The "true copy" is the primary's volume. Pure.
+ */
 import { rfc3339 } from '../../../lib/clock.js';
 import { cloneAsCopy, split, stale, withCopy, withNextGeneration } from '../../../model/volume/copies.js';
 import { filledClones, standbyName, wantsStandby } from '../../../model/volume/standby.js';
@@ -21,8 +24,9 @@ export function withClone(view: StoreView, volume: Volume, name: string | undefi
 }
 
 /**
- * An examination proves the primary's history only up to the examination before. A primary that has restarted may have
- * lost later commits, as with a snapshot of its disk. Only a standby that streams again shows that it has not.
+ * Records whether the standby has streamed since the primary's last restart. An examination proves the primary's
+ * history only up to the previous examination. A restarted primary may have lost later commits, for example by
+ * reverting to a disk snapshot. Only a standby that streams again shows that it has not.
  */
 export function withProof(view: StoreView, volume: Volume, streams: boolean): Volume {
   const { id, followed_task, unproven } = standbyOf(volume);
@@ -36,15 +40,18 @@ export function withProof(view: StoreView, volume: Volume, streams: boolean): Vo
 export const isUnproven = (volume: Volume, id: string): boolean =>
   standbyOf(volume).unproven.includes(id) && filledClones(volume).some(([filled]) => filled === id);
 
-/** Leaves its deletion to a user. */
+/** Records the clone as a stale copy of the volume, which only a user deletes. */
 export const withCloneKept = (volume: Volume, id: string, nodeId: string, { now }: Moment): Volume =>
   withCopy(withoutClone(volume, id), cloneAsCopy(id, nodeId, stale(rfc3339(now)), rfc3339(now)));
 
-/** The primary has gone back in time, or has other data. Its clones may have the only copy of confirmed commits. */
+/**
+ * Returns the record after the primary has gone back in time, or has other data. Its clones are kept, since they may
+ * have the only copy of confirmed commits.
+ */
 export const withDivergence = (volume: Volume, moment: Moment): Volume =>
   withNextGeneration(clearedFor(moment, volume, 'replacement of the data'), split('lost'), rfc3339(moment.now));
 
-/** Returns a former standby whose volume can go now. */
+/** Returns a former standby whose volume can be deleted now. */
 export function needlessClone(view: StoreView, volume: Volume): [id: string, nodeId: string] | undefined {
   // Without the true copy, a former standby may be the best data that is left.
   if (!isUp(view, volume.node_id) || volume.missing !== 'present' || volume.survey !== 'done') return undefined;
@@ -52,7 +59,7 @@ export function needlessClone(view: StoreView, volume: Volume): [id: string, nod
   return Object.entries(left).find(([id, nodeId]) => {
     const node = view.nodes.get(nodeId);
     if (!node) return true;
-    // It stays until its successor is complete, unless that may need its room.
+    // The last clone is kept until its successor is complete, unless the successor may need its disk space.
     const isInTheWay = present === nodeId || (present === '' && node.spec.availability === 'active');
     if (id === last_clone?.id && wantsStandby(volume) && !isInTheWay) return false;
     return isUp(view, nodeId) && standbyTasks(view, id, nodeId).every(hasEnded);

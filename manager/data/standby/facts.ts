@@ -1,4 +1,7 @@
-/** What the store and the primary's answer mean for the decision. Pure. */
+/**
+ * Derives the input of step.ts, which decides about a database's primary and standby, from the store and the
+ * examination of the primary. Pure.
+ */
 import { posix } from 'node:path';
 import { isLeaving } from '../../../model/node/reboot.js';
 import { isForcingFailover, isPromoting } from '../../../model/volume/activity.js';
@@ -17,11 +20,14 @@ import type { Examination } from './postgres/server.js';
 import { standbyOf, type Context } from './record.js';
 import { dataMountOf } from './service.js';
 
-/** Whether a drain or a reboot wants the node free. */
+/** Whether the node's tasks must leave, because of a drain or a reboot. */
 const isVacated = (node: Node | undefined): boolean =>
   node?.status.state === 'ready' && (node.spec.availability === 'drain' || isLeaving(node));
 
-/** Also if the primary has stopped already, as at the deadline of a drain. */
+/**
+ * Whether the standby should take over because the primary's node is being evacuated. This also applies if the primary
+ * has already stopped, as at the deadline of a drain.
+ */
 export const needsSwitchover = (view: StoreView, volume: Volume, { standby }: Facts): boolean =>
   isInSync(volume) && standby === 'up' && admits(view, volume, 'drain') && isVacated(view.nodes.get(volume.node_id));
 
@@ -29,7 +35,7 @@ export const needsSwitchover = (view: StoreView, volume: Volume, { standby }: Fa
 export function obstacleOf(view: StoreView, volume: Volume, found: Examination | undefined): string {
   const task = primaryTask(view, volume);
   if (!found || !task) return '';
-  // The task has written to files of its project, so they count as data now.
+  // The task has another local volume: it has written to files of its project, so they count as data now.
   const other = volumesUsedBy(task, view).find(({ id, has_driver }) => id !== volume.id && !has_driver);
   if (other) return boundByVolume(other.name);
   const { data, obstacle } = found;
@@ -42,7 +48,8 @@ export function factsOf(volume: Volume, seen: Observation, context: Context): Fa
   const clone = isForcingFailover(volume) ? standbyOf(volume).last_clone : null;
   const { view, unusedId } = context;
   const isWanted = wantsStandby(volume) && obstacleOf(view, volume, found) === '';
-  // The survey after a recovery has asked all nodes, and has made the copy with the highest epoch the true one.
+  // After the managers were restored, a survey has asked all nodes, and has made the copy with the highest epoch
+  // authoritative.
   const latest = volume.missing === 'present' ? [{ node: volume.node_id, epoch: epochOf(volume.mark) }] : [];
   return {
     desired: isWanted ? (isPromoting(volume) ? 'switchover' : 'standby') : 'no standby',

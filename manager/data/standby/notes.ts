@@ -1,4 +1,7 @@
-/** What the record tells users about a pair that waits. Pure. */
+/**
+ * Builds the status that tells users what a database's standby is waiting for, and stores the leader's observations in
+ * the volume's record. Pure.
+ */
 import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { cut } from '../../../lib/cut.js';
 import { bytesSize } from '../../../lib/human.js';
@@ -53,14 +56,17 @@ export function withObservation(view: StoreView, volume: Volume, { found, failur
   const { node_id, failed_nodes } = standbyOf(volume);
   const examined = found ? withProof(view, volume, found.replica !== undefined) : volume;
   return withStandby(withClone(view, examined, found?.replica?.clone), {
-    // An exact figure would write to raft in each reconciliation.
+    // Rounded to MiB, since an exact figure would cause a raft write in each reconciliation.
     lag_bytes: Math.floor((found?.lagBytes ?? 0) / 2 ** 20) * 2 ** 20,
     ...(found?.data && { logical_slots: found.logicalSlots }),
     ...(failure?.isLasting && { failed_nodes: { ...failed_nodes, [node_id]: failure.error } }),
   });
 }
 
-/** A promotion shows the note as its progress. One that has yet to begin fails with it after a time. */
+/**
+ * Stores the note. A promotion shows it as its progress, and a promotion that has not begun fails with it after a
+ * timeout.
+ */
 export function withNote(stored: Volume, note: Note, now: Millis): Volume {
   const [before, { trouble }] = [standbyOf(stored), note];
   const waits_for = cut(note.waits_for, limits.status_text_bytes_max);

@@ -1,4 +1,7 @@
-/** What the leader remembers of a pair between reconciliations, since it changes too often for raft. */
+/**
+ * Keeps what the leader observes about a database's primary and standby between reconciliations. This stays in memory,
+ * since it changes too often for raft.
+ */
 import type { Millis } from '../../../lib/clock.js';
 import { cut } from '../../../lib/cut.js';
 import { messageOf, swarmError } from '../../../lib/errors.js';
@@ -22,18 +25,18 @@ export interface ObserverOptions extends LoopOptions {
 }
 const QUERY = { follow: false, tail: limits.last_lines_max, since: '', stdout: true, stderr: true };
 
-/** For one generation of a volume. */
+/** One instance serves one generation of a volume, that is, until its data is replaced. */
 export class PairObserver {
   readonly generation: number;
-  /** Of the last examination. */
+  /** The proof of the primary's WAL history from the last examination. */
   history: string;
-  /** Whether the primary ran and passed its examination, when the leader last looked. */
+  /** Whether the primary was running and passed its examination when the leader last checked. */
   isProven = false;
   readonly #options: ObserverOptions;
-  /** As last measured. */
+  /** The size of the database, as last measured. */
   #dataBytes = 0;
   #storedAt = -Infinity;
-  /** While a standby whose node is up does not stream. In monotonic time. */
+  /** Set while the standby does not stream although its node is up. Times are monotonic. */
   #silence: { id: string; since: Millis; readAt: Millis; error: string } | undefined;
 
   constructor(options: ObserverOptions, volume: Volume) {
@@ -53,7 +56,10 @@ export class PairObserver {
     return { found, freeBytes, neededBytes, failure: await this.#failure(volume, found, signal) };
   }
 
-  /** Returns the history for the record. The last one of a server that has stopped is stored at once. */
+  /**
+   * Returns the history to store in the record. Writes are throttled, but the last history of a server that has stopped
+   * is stored at once.
+   */
   historyToStore({ history }: StandbyStatus, { found }: Observation): string {
     const now = this.#options.clock.monotonic();
     if (history === this.history || (found && now - this.#storedAt < limits.standby_history_ms)) return history;
@@ -64,7 +70,8 @@ export class PairObserver {
   async #failure(volume: Volume, found: Examination | undefined, signal: AbortSignal): Promise<Observation['failure']> {
     const [{ view }, now] = [this.#options.store, this.#options.clock.monotonic()];
     const { id, node_id, phase, last_clone: clone } = standbyOf(volume);
-    // While the primary has a rule, commits wait for this reconciliation.
+    // While the primary requires a synchronous standby (`rule`), commits wait for this reconciliation, so do nothing
+    // slow.
     if (!found || found.replica || found.rule || phase !== 'async' || !isUp(view, node_id))
       return (this.#silence = undefined);
     if (this.#silence?.id !== id) this.#silence = { id, since: now, readAt: -Infinity, error: '' };
@@ -74,7 +81,7 @@ export class PairObserver {
       ({ status, updated_at }) =>
         ['failed', 'rejected'].includes(status.state) && updated_at >= (clone?.complete_until ?? ''),
     );
-    // The first copy may take any time.
+    // The first copy may take any amount of time, so it never counts as stalled.
     const stalled = clone?.id === id ? now - silence.since : 0;
     const task = failed.at(-1) ?? (stalled >= limits.standby_trouble_ms ? tasks.at(-1) : undefined);
     if (!task) return undefined;
@@ -87,7 +94,7 @@ export class PairObserver {
     };
   }
 
-  /** Returns "" if its log has none, or cannot be read. */
+  /** Returns the last errors in the task's log, or "" if the log has none or cannot be read. */
   async #errorOf(task: Task, stopping: AbortSignal): Promise<string> {
     const { lines, clock, store, log } = this.#options;
     if (!lines || areLastLinesOff(store.view.cluster()?.spec.labels ?? {})) return '';

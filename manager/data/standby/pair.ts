@@ -1,37 +1,49 @@
-/** What raft records of a primary and its standby, what the leader observes, and what it asks of nodes. */
+/**
+ * The state machine of a database's primary and its synchronous standby (the "pair"): what raft records, what the
+ * leader observes, and which calls it makes to nodes. A "clone" is the standby's copy of the data. README.md has the
+ * invariants, and step.ts the transitions.
+ */
 
-/** A position in the WAL. */
+/** A position in the write-ahead log (WAL). */
 export type Lsn = bigint;
 
 export interface Pair {
-  /** Rises with each new primary. Its node keeps it beside the data, where a restore of the managers cannot undo it. */
+  /**
+   * Rises with each new primary. The primary's node stores it beside the data, where a restore of the managers cannot
+   * undo it.
+   */
   epoch: number;
-  /** The node with the true copy. */
+  /** The id of the node with the authoritative copy. */
   primary: string;
-  /** Its node clones the primary for as long as this is recorded, again if the clone gets lost. */
+  /** The standby's node keeps a clone of the primary while this is set, and clones it again if the clone gets lost. */
   standby: { id: string; node: string } | undefined;
   phase: Phase;
 }
 
 export type Phase =
-  /** The primary confirms commits alone. */
+  /** The primary confirms commits without waiting for a standby. */
   | { is: 'async' }
-  /** `barrier`: all commits after this position have waited for the standby. */
+  /** The standby is becoming synchronous. All commits after the position `barrier` have waited for it. */
   | { is: 'joining'; rule: SyncRule; barrier?: Lsn }
   /** The standby has every confirmed commit. That also holds in the next two phases. */
   | { is: 'in_sync'; rule: SyncRule }
-  /** The primary is told to stop for a switchover, which can still be given up. */
+  /** The primary is told to stop for a switchover, which can still be abandoned. */
   | { is: 'stopping'; rule: SyncRule }
   | { is: 'promoting'; rule: SyncRule }
   | { is: 'leaving'; rule: SyncRule }
-  /** The managers were restored, so all of the record may be out of date. */
+  /** The managers were restored from a backup, so the whole record may be out of date. */
   | { is: 'in_doubt' }
-  /** The primary was found with the epoch `found`, and gets that of the record. */
+  /** The primary was found with the epoch `found`, and is being given the epoch of the record. */
   | { is: 'reclaiming'; found: number };
 
-/** A setting on the primary's disk: it confirms no commit that this clone has not flushed. */
+/**
+ * The setting for synchronous replication on the primary's disk: the primary confirms no commit that `clone` has not
+ * flushed.
+ */
 export interface SyncRule {
-  /** Each clone draws its own name, so that a later one cannot acknowledge commits in the place of a promoted one. */
+  /**
+   * Each clone has its own random name, so that a later clone cannot acknowledge commits in place of a promoted one.
+   */
   clone: string;
   /** Never used twice, so that a delayed `release` cannot remove a later rule. */
   token: string;
@@ -43,25 +55,40 @@ export interface PrimaryReport {
   replica: { clone: string; flushed: Lsn; isCaughtUp: boolean } | undefined;
 }
 
-/** Any of these may be out of date, and `lost` and `down` may be wrong. That can cost time, but never a commit. */
+/**
+ * What the leader observes. Any of it may be out of date, and `lost` and `down` may be wrong. That can cost time, but
+ * never a commit.
+ */
 export interface Facts {
   desired: 'standby' | 'switchover' | 'no standby';
-  /** `lost`: its node is down. `silent`: it should run, but has not answered. */
+  /** `lost`: the primary's node is down. `silent`: the primary should be running, but has not answered. */
   primary: PrimaryReport | 'silent' | 'stopped' | 'lost';
-  /** `unfit`: it should be replaced, as after a long absence. `blocked`: it runs, but no primary could start there. */
+  /**
+   * `unfit`: the standby should be replaced, as after a long absence. `blocked`: it runs, but no primary could start on
+   * its node.
+   */
   standby: 'up' | 'blocked' | 'down' | 'unfit';
-  /** A user has accepted the loss of what this clone lacks. It may be that of a former standby. */
+  /**
+   * The clone for a forced failover: a user has accepted losing the commits that it lacks. It may belong to a former
+   * standby.
+   */
   forced?: { id: string; node: string; clone: string } | undefined;
-  /** Where a new standby could run. */
+  /** A node on which a new standby could run. */
   freeNode: string | undefined;
-  /** The copies of present and former primaries. Only needed in doubt. Undefined: a node has not answered. */
+  /**
+   * The copies of current and former primaries. Only needed in the phase `in_doubt`. Undefined if a node has not
+   * answered.
+   */
   copies: readonly { node: string; epoch: number }[] | undefined;
+  /** A fresh random id, for a new standby or a rule's token. */
   unusedId: string;
 }
 
-/** Each is atomic on its node, and may arrive twice, or long after its leader is gone. */
+/**
+ * A call to a node. Each is atomic on its node, and may arrive twice, or long after the leader that sent it is gone.
+ */
 export type Call =
-  /** Sets the rule unless there is another, waits until it is in force, and then returns the end of the WAL. */
+  /** Sets the rule unless another is set, waits until it is in effect, and then returns the end of the WAL. */
   | { kind: 'require'; node: string; rule: SyncRule }
   /** Removes this rule, and no other. */
   | { kind: 'release'; node: string; rule: SyncRule }
@@ -70,7 +97,7 @@ export type Call =
   /** Raises the epoch of the node's copy, if it is `found`. */
   | { kind: 'reclaim'; node: string; found: number; epoch: number };
 
-/** `refused`: the call's condition does not hold. After any other failure, there is no answer. */
+/** `refused` means that the call's precondition does not hold. Any other failure gives no result at all. */
 export type Answer = 'done' | 'refused' | { barrier: Lsn };
 
 export type Wait =
@@ -85,5 +112,8 @@ export type Wait =
   | 'nodes must answer'
   | 'latest copy missing';
 
-/** A record counts only if the stored one is still that from which it was decided. */
+/**
+ * The next step: store a new record, make a call, or wait. A record is only stored if the record from which it was
+ * decided has not changed.
+ */
 export type Step = { record: Pair } | { call: Call } | { wait: Wait };

@@ -1,4 +1,7 @@
-/** Where a primary and its standby run, whether the standby should stay there, and where the next one goes. Pure. */
+/**
+ * Finds the tasks of a database's primary and standby, decides whether the standby should stay on its node, and chooses
+ * the node for the next one. Pure.
+ */
 import { STANDBY_LEVEL } from '../../../model/features/table.js';
 import { isLeaving } from '../../../model/node/reboot.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
@@ -17,14 +20,15 @@ import type { Examination } from './postgres/server.js';
 import { standbyOf } from './record.js';
 import { standbyTasks } from './service.js';
 
-/** What a reconciliation knows beside the store. */
+/** What a reconciliation knows in addition to the store. */
 export interface Observation {
+  /** The result of examining the primary, if it has answered. */
   found: Examination | undefined;
-  /** Why the standby does not stream. `isLasting`: it is unlikely to recover on its node. */
+  /** Why the standby does not stream. `isLasting` means that it is unlikely to recover on its node. */
   failure: { error: string; isLasting: boolean } | undefined;
-  /** On the disk of a node's engine. Infinity: not measured. */
+  /** Returns the free space on the disk of a node's engine, or Infinity if it has not been measured. */
   freeBytes: (nodeId: string) => number;
-  /** For a new clone. 0: not measured. */
+  /** The space that a new standby's copy needs, or 0 if it has not been measured. */
   neededBytes: number;
 }
 
@@ -36,7 +40,7 @@ export function standbyTask(view: StoreView, volume: Volume): Task | undefined {
   return standbyTasks(view, id, node_id).find((task) => serves(task, view));
 }
 
-/** A standby with a fault stays while no other node is free, since it still has a second copy of the data. */
+/** A faulty standby is kept while no other node is free, since it still has a second copy of the data. */
 export function fitnessOf(volume: Volume, seen: Observation, { view, now }: Moment): Facts['standby'] {
   const { node_id, failed_nodes } = standbyOf(volume);
   const [node, service] = [view.nodes.get(node_id), primaryService(view, volume)];
@@ -45,7 +49,7 @@ export function fitnessOf(volume: Volume, seen: Observation, { view, now }: Mome
   const isOverdue = node.status.state === 'down' && returnsUntil(node, now) === undefined;
   const isBlocked = !isLeaving(node) && whyNoTakeover(view, volume, node_id) !== undefined;
   const other = isOverdue || isBlocked || seen.failure?.isLasting ? freeNode(view, volume, seen) : undefined;
-  // A fault that all nodes have must not clone the database again and again.
+  // A fault that all nodes have must not cause the database to be cloned again and again.
   if (other && (isOverdue || !Object.hasOwn(failed_nodes, other.id))) return 'unfit';
   if (!standbyTask(view, volume) || isLeaving(node)) return 'down';
   return isBlocked ? 'blocked' : 'up';
@@ -56,7 +60,7 @@ export function freeNode(view: StoreView, volume: Volume, seen: Observation): No
   if (!task || !service) return undefined;
   const status = standbyOf(volume);
   const taken = [status, ...view.volumes.byName(volume.name)].map(({ node_id }) => node_id);
-  // The files of a database depend on the processor.
+  // The files of a database depend on the CPU architecture.
   const architecture = view.nodes.get(volume.node_id)?.description?.platform?.architecture;
   const isFit = (node: Node): boolean =>
     !taken.includes(node.id) &&

@@ -1,4 +1,8 @@
-/** One reconciliation for a database with a standby: asks the primary, and takes the step that step.ts decides. */
+/**
+ * One reconciliation of a database with a synchronous standby: examines the primary, and executes the step that step.ts
+ * decides. The "true copy" is the primary's volume, and a "clone" is a standby's. A "mark" is an id beside a copy's
+ * files, with an epoch that rises with each new primary.
+ */
 import { rfc3339, type Millis } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
 import { randomBase36 } from '../../../lib/id.js';
@@ -53,7 +57,7 @@ const DEFAULT_PORT = 5432;
 
 const failed = (why: string): SwarmError => swarmError('STANDBY_FAILED', { why });
 
-/** What a decision rests on. */
+/** The fields of the record that a decision depends on. */
 const basisOf = ({ generation, standby, survey, operation }: Volume) => ({
   generation,
   standby,
@@ -92,7 +96,7 @@ export class Reconciliation {
     const [volume, view] = [this.#volume, this.#view];
     const [status, pair, task] = [standbyOf(volume), pairOf(volume), primaryTask(view, volume)];
     if (!volume.in_use && !isPromoting(volume)) return this.#retire();
-    // A task that is about to start expects the present mark.
+    // A task that is about to start expects the current mark, so only change it once a task runs.
     if (status.generation !== volume.generation)
       return tasksOn(view, volume).some((each) => serves(each, view)) && volume.survey === 'done'
         ? this.#commit(withNewData)
@@ -136,7 +140,10 @@ export class Reconciliation {
     }
   }
 
-  /** Its service and its networks are being removed. The next primary is released as after any lost standby. */
+  /**
+   * Removes the standby of a volume that is no longer used, since the database's service and networks are being
+   * removed. A later primary stops waiting for the standby as it would for any lost one.
+   */
   async #retire(): Promise<Next> {
     const [volume, pair] = [this.#volume, pairOf(this.#volume)];
     if (pair.standby)
@@ -144,13 +151,13 @@ export class Reconciliation {
         withPair(stored, { ...pair, standby: undefined, phase: { is: 'async' } }, context),
       );
     if (isTrueCopyLost(volume, this.#view) || volume.survey !== 'done') return 'on change';
-    // A user may remove a stack because its database is broken.
+    // Keep the clones: a user may remove a stack because its database is broken.
     if (!this.#observer.isProven && filledClones(volume).length > 0)
       return this.#commit((stored, { now }) => withoutStandby(stored, stale(rfc3339(now)), rfc3339(now)));
     return (await this.#removeClone()) ?? 'on change';
   }
 
-  /** The work on which no commit depends. Undefined: there is none. */
+  /** Does the maintenance that no database commit waits for. Returns undefined if there is none. */
   async #upkeep(found: server.Examination | undefined): Promise<Next | undefined> {
     const [volume, view] = [this.#volume, this.#view];
     if (isForcingFailover(volume) || (isInSync(volume) && isTrueCopyLost(volume, view))) return this.#restartStandby();
@@ -168,14 +175,14 @@ export class Reconciliation {
     );
   }
 
-  /** Only a server that runs can be promoted, but an update or a long absence may have removed its service. */
+  /** Only a running server can be promoted, but an update or a long absence may have removed the standby's service. */
   async #restartStandby(): Promise<Next | undefined> {
     const primary = lastPrimaryTask(this.#view, this.#volume);
     if (!primary || this.#view.services.byName(standbyName(standbyOf(this.#volume).id))) return undefined;
     return (await this.#runStandby(primary, DEFAULT_PORT)) ? 0 : undefined;
   }
 
-  /** Returns whether it has changed anything. */
+  /** Returns whether anything was changed. */
   async #runStandby(primary: Task, port: number): Promise<boolean> {
     const { store, clock, random } = this.#options;
     const changes = (view: StoreView) =>
@@ -185,7 +192,7 @@ export class Reconciliation {
 
   async #rest(wait: Wait, seen: Observation): Promise<Next> {
     const [volume, view, { found }] = [this.#volume, this.#view, seen];
-    // A primary that has not shown its history may have gone back behind a former standby.
+    // A primary that has not proven its WAL history may have gone back in time, behind a former standby.
 
     const isProven = this.#observer.isProven || standbyOf(volume).service === '';
     const removed = isProven && !isPromoting(volume) ? await this.#removeClone() : undefined;
@@ -214,7 +221,10 @@ export class Reconciliation {
     return this.#commit((stored) => withoutClone(stored, id));
   }
 
-  /** The record may not know yet that the node is lost, or that somebody has removed the volume. */
+  /**
+   * Asks the primary's node whether it still has the true copy. The record may not know yet that the node is lost, or
+   * that somebody has removed the volume.
+   */
   async #hasTrueCopy(): Promise<boolean> {
     const { id, name, node_id, mark, generation } = this.#volume;
     const { found } = await this.#call(
@@ -247,7 +257,10 @@ export class Reconciliation {
     }
   }
 
-  /** Without marks, no epoch could be stored, and no folder renamed. */
+  /**
+   * Throws unless the standby's node can reach the volume's folder. Otherwise it could store no epoch, and rename no
+   * folder.
+   */
   async #checkMarks(): Promise<void> {
     const { id, node_id: nodeId } = standbyOf(this.#volume);
     const names = [cloneVolume(id, nodeId)];
@@ -258,7 +271,7 @@ export class Reconciliation {
 
   async #promote({ node, clone, epoch }: Call & { kind: 'promote' }): Promise<{ answer: Answer; setAside?: string }> {
     const [volume, view] = [this.#volume, this.#view];
-    // No task has run on its copy, and none will.
+    // The node was removed, so no task has run on its copy, and none will.
     if (!view.nodes.get(node)) return { answer: 'refused' };
     const name = shellQuote(shownNode(view, node));
     if (!isUp(view, node))

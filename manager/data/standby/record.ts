@@ -1,4 +1,8 @@
-/** A `Pair` as a part of its volume's record, and what else changes with it. Pure. */
+/**
+ * Stores the state of a database's primary and standby (a `StandbyPair`) in its volume's record, with the related
+ * changes of the record. The "true copy" is the primary's volume, and a "clone" is a standby's. A "mark" is an id
+ * beside a copy's files, with an epoch that rises with each new primary. Pure.
+ */
 import { millisToNanos, parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { isForcingFailover, isPromoting } from '../../../model/volume/activity.js';
@@ -66,7 +70,10 @@ function withFields(volume: Volume, { epoch, standby, phase }: Pair): Volume {
   });
 }
 
-/** After a restore, a move or a user's choice. The new true copy must outrank all that the pair has had. */
+/**
+ * Resets the pair after a restore, a move or a user's choice of a copy. The new true copy gets a higher epoch than any
+ * that the pair has had.
+ */
 export function withNewData(stored: Volume, { now }: Context): Volume {
   // A leader before 0.16.0 leaves the standby in the record.
   const volume = standbyOf(stored).id === '' ? stored : withoutStandby(stored, split('lost'), rfc3339(now));
@@ -75,7 +82,7 @@ export function withNewData(stored: Volume, { now }: Context): Volume {
   return withFields(volume, { epoch, primary: volume.node_id, standby: undefined, phase: { is: 'reclaiming', found } });
 }
 
-/** Returns the mark of the copy that the record's standby becomes. */
+/** Returns the mark that the standby's copy gets when it is promoted. */
 export const promotedMark = (volume: Volume, epoch: number): string => withEpoch(standbyOf(volume).id, epoch);
 
 export interface Context {
@@ -95,7 +102,10 @@ export function withPromotion(volume: Volume, promotion: 'switchover' | 'failove
   return withOperation(context, volume, promotion === 'failover' ? 'failover' : 'drain', input);
 }
 
-/** Returns the record with the pair. An operation shows a promotion to users, and its hold stops the primary. */
+/**
+ * Returns the record with the new state of the pair. A promotion is shown to users as an operation, whose hold stops
+ * the primary's task.
+ */
 export function withPair(stored: Volume, pair: Pair, context: Context, setAside = ''): Volume {
   if (pair.primary !== stored.node_id) return withFields(promoted(stored, pair, context, setAside), pair);
   const { phase: before } = standbyOf(stored);
@@ -114,8 +124,9 @@ export function withPair(stored: Volume, pair: Pair, context: Context, setAside 
 }
 
 /**
- * A later epoch shows that the data may have been replaced after the managers' backup, and so does a primary that has
- * restarted since. Then its clones may have more.
+ * Handles the end of the phase `in_doubt`. The data may have been replaced after the managers' backup if the epoch is
+ * higher now, or if the primary has restarted since. Its clones may then have more data, so they are marked as
+ * unproven.
  */
 function afterDoubt(view: StoreView, volume: Volume): Volume {
   const { epoch, history, followed_task } = standbyOf(volume);
@@ -152,7 +163,7 @@ function promoted(stored: Volume, { primary, epoch }: Pair, { view, now }: Conte
   const { id, node_id, last_clone } = standbyOf(stored);
   const isForced = isForcingFailover(stored);
   const leaves = isPlanned ? stale(rfc3339(now)) : split(isForced ? 'ahead' : 'failed_over');
-  // Another clone may have got further than the one that lags.
+  // Another clone may be further ahead than the lagging one that was promoted.
   const clones: CloneFate = isForced ? split('lost') : 'redundant';
   const succession = {
     nodeId: primary,
@@ -175,8 +186,9 @@ function promoted(stored: Volume, { primary, epoch }: Pair, { view, now }: Conte
 }
 
 /**
- * Gives up a promotion that keeps failing, unless its standby is the only complete copy at hand. No task has run there,
- * so the primary lacks nothing. With the next generation, it gets an epoch that outranks a promotion that succeeds late.
+ * Abandons a promotion that keeps failing, unless its standby has the only complete copy available. No task has run on
+ * that copy, so the primary lacks nothing. With the next generation, the primary gets an epoch that outranks a
+ * promotion that succeeds late.
  */
 export function withoutHopelessPromotion(volume: Volume, { view, now }: Context): Volume {
   const { phase, trouble_since, waits_for } = standbyOf(volume);

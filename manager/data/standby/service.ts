@@ -1,4 +1,4 @@
-/** The service that runs a standby, its volume and its password. Pure. */
+/** Defines the service that runs a database's standby, its volume and its password. Pure. */
 import { createHash } from 'node:crypto';
 import { newId, newTokenSecret } from '../../../lib/id.js';
 import type { Millis } from '../../../lib/clock.js';
@@ -18,15 +18,15 @@ import type { StoreChange, StoreView } from '../../store/types.js';
 import { standbyProgram } from './postgres/server.js';
 import { standbyOf } from './record.js';
 
-/** Has a digest of all that the service was made from. With another one, it is made again. */
+/** Holds a digest of all settings that the service was created with. If they change, the service is recreated. */
 const PLAN_LABEL = `${STANDBY_LABEL}.plan`;
 const PASSWORD_FILE = 'password';
 
-/** Returns the id of the volume for which the leader has made it. */
+/** Returns the id of the volume whose standby this service or secret belongs to, if any. */
 export const ownerOf = ({ spec: { name, labels } }: Service | Secret): string | undefined =>
   isStandby(labels) && name.startsWith(standbyName('')) ? labels[STANDBY_LABEL] : undefined;
 
-/** Also those of a service that was removed. */
+/** Returns the standby's tasks on a node, including those of a removed service. */
 export const standbyTasks = (view: StoreView, id: string, nodeId: string): Task[] =>
   [...view.tasks.byNode(nodeId)].filter(({ service_name }) => service_name === standbyName(id));
 
@@ -38,7 +38,7 @@ export function passwordOf(view: StoreView, id: string): string | undefined {
   return secret && Buffer.from(secret.spec.data).toString();
 }
 
-/** Returns the next step of removing those that are not needed: a service goes first, and then its password. */
+/** Returns the next step in removing the volume's former standbys: first a service, and then its password. */
 export function serviceRemoval(view: StoreView, volumeId: string): StoreChange[] {
   const volume = view.volumes.get(volumeId);
   const needed = standbyName(volume?.standby?.id ?? '');
@@ -54,7 +54,10 @@ interface Source {
   port: number;
 }
 
-/** Returns the next step to a service that suits the primary. It is never updated, so no two tasks share the clone. */
+/**
+ * Returns the next step toward a standby service that matches the primary. The service is recreated and never updated,
+ * so that no two tasks share its data.
+ */
 export function serviceUpkeep(view: StoreView, source: Source, now: Millis, random: Random): StoreChange[] {
   const { id, node_id } = standbyOf(source.volume);
   if (id === '') return [];
@@ -65,7 +68,7 @@ export function serviceUpkeep(view: StoreView, source: Source, now: Millis, rand
     return [{ action: 'create', kind: 'secret', object: makeSecret({ id: newId(random), spec }) }];
   }
   const spec = standbySpec(source, secret);
-  // The digest also changes when a version adds a field.
+  // The digest also changes when a new version adds a field, so the templates are compared too.
   if (
     service &&
     (service.spec.labels[PLAN_LABEL] === spec.labels[PLAN_LABEL] ||
@@ -100,7 +103,7 @@ function standbySpec({ volume, primary, port }: Source, secret: Secret): Service
         project_mounts: withCopiesOnly(container, source).project_mounts,
         secrets: [{ secret_id: secret.id, secret_name: secret.spec.name, file }],
       },
-      // Its reservations keep the room that the primary will need.
+      // The same reservations keep the resources free that a promoted primary will need.
       resources,
       networks: storedNetworks(primary.spec).map(({ target }) => ({ target })),
       placement: { constraints: [`node.id==${node_id}`] },
@@ -111,7 +114,10 @@ function standbySpec({ volume, primary, port }: Source, secret: Secret): Service
   return { ...spec, labels: { [STANDBY_LABEL]: volume.id, [STANDBY_STACK_LABEL]: stack, [PLAN_LABEL]: digest } };
 }
 
-/** A path of the host may have the server's settings. Only the primary may write to it. */
+/**
+ * Returns the primary's other mounts that the standby gets. A host path may hold the server's settings, but only the
+ * primary may write to it.
+ */
 function harmlessMounts({ spec }: Task): Mount[] {
   return spec.container_spec.mounts.flatMap((mount) => {
     if (mount.type !== 'bind') return mount.type === 'tmpfs' ? mount : [];

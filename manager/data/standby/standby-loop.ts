@@ -1,9 +1,11 @@
 /**
  * Keeps the synchronous standbys of databases, and promotes them.
  *
- * - Owns: `standby` of a volume; an operation with `promotion`, and its hold; the service and the secret of a standby.
+ * - Owns: `standby` of a volume; an operation with `promotion`, and its hold, which stops the primary; the service and
+ *   the secret of a standby.
  * - Watches: volumes with a standby; their tasks; nodes.
- * - Writes: these; the true copy after a promotion; the next generation and kept clones after a divergence.
+ * - Writes: what it owns; the volume's authoritative copy after a promotion; the volume's next generation, and the
+ *   standbys' copies that are kept, if the primary has gone back in time.
  * - Never: has a timer for a volume without a standby; starts or stops a task, which the orchestrator does.
  */
 import { swarmError } from '../../../lib/errors.js';
@@ -21,12 +23,12 @@ import { serviceRemoval, ownerOf } from './service.js';
 
 const isConcerned = (volume: Volume): boolean => volume.standby !== null || (wantsStandby(volume) && volume.has_data);
 
-/** Its keys are ids of volumes. */
+/** The loop's keys are volume ids. */
 export class StandbyLoop extends KeyedLoop<ReconcileOptions> {
   readonly name = 'standby';
-  /** No failover may wait for the call to another database. */
+  /** A failover must never wait for a call to another database. */
   protected override readonly concurrency = Infinity;
-  /** Of the last reconciliation of each volume. */
+  /** The state of each volume's last reconciliation, by volume id. */
   readonly #reconciliations = new Map<string, { controller: AbortController; observer: PairObserver }>();
 
   override async stop(): Promise<void> {
@@ -57,7 +59,7 @@ export class StandbyLoop extends KeyedLoop<ReconcileOptions> {
   protected readonly watches: Watches = {
     volume: (event) => {
       if (!isConcerned(event.object)) return;
-      // The loop's own notes call for no reconciliation.
+      // The loop's own status updates need no reconciliation.
       const isNote = event.action === 'update' && sameMessage(withoutNotes(event.old), withoutNotes(event.object));
       if (!isNote) this.enqueue(event.object.id);
     },
@@ -68,7 +70,7 @@ export class StandbyLoop extends KeyedLoop<ReconcileOptions> {
       if (old && sameMessage(standingOf(old), standingOf(node))) return;
       for (const [id, reconciliation] of this.#reconciliations) {
         const volume = this.options.store.view.volumes.get(id);
-        // A call to a host without power would take until its time limit.
+        // A call to a host without power would hang until its timeout.
         if (node.status.state === 'down' && [volume?.node_id, volume?.standby?.node_id].includes(node.id))
           reconciliation.controller.abort(swarmError('CANCELLED', { why: 'a node is down' }));
         this.enqueue(id);

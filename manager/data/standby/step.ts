@@ -1,4 +1,8 @@
-/** The next step for a primary and its standby. Pure, and without a clock. README.md has the invariants. */
+/**
+ * The transitions of the state machine for a database's primary and its synchronous standby. The "rule" is the
+ * primary's setting that makes commits wait for one "clone" (the standby's copy of the data), and the epoch rises with
+ * each new primary. Pure, and without a clock. pair.ts has the phases, and README.md the invariants.
+ */
 import { must } from '../../../lib/assert.js';
 import type { Answer, Facts, Pair, Phase, PrimaryReport, Step, SyncRule } from './pair.js';
 
@@ -7,7 +11,7 @@ const enter = (pair: Pair, phase: Phase): Step => ({ record: withPhase(pair, pha
 const leave = (pair: Pair, rule: SyncRule): Step => enter(pair, { is: 'leaving', rule });
 const standbyNode = ({ standby }: Pair): string => must(standby, 'the standby of a promotion').node;
 
-/** A call follows from the record alone, so a deposed leader can only repeat what raft has once agreed to. */
+/** A call depends on the record alone, so a deposed leader can only repeat what raft has once agreed to. */
 export function nextStep(pair: Pair, facts: Facts): Step {
   const { phase, primary: node, epoch } = pair;
   if (facts.forced && facts.primary === 'lost' && phase.is !== 'promoting')
@@ -32,7 +36,7 @@ export function nextStep(pair: Pair, facts: Facts): Step {
   }
 }
 
-/** Returns the record after the answer to the call that `nextStep` has made for it. */
+/** Returns the record after the result of the call that `decideStandbyStep` has returned for it. */
 export function afterAnswer(pair: Pair, answer: Answer): Pair {
   const { phase } = pair;
   switch (phase.is) {
@@ -53,13 +57,15 @@ export function afterAnswer(pair: Pair, answer: Answer): Pair {
   }
 }
 
-/** What a node does with the server on its copy. `keep`: it neither starts nor stops one. */
+/** Returns what a node does with the server on its copy. `keep` means that it neither starts nor stops the server. */
 export function orderFor({ primary, phase }: Pair, node: string): 'run' | 'keep' | 'stop' {
   if (phase.is === 'in_doubt' || phase.is === 'reclaiming') return 'keep';
   return node === primary && phase.is !== 'stopping' && phase.is !== 'promoting' ? 'run' : 'stop';
 }
 
-/** Without the primary, nothing changes: even a standby that is behind may be the best copy that is left. */
+/**
+ * Waits unless the primary has reported. Without the primary, even a lagging standby may be the best copy that is left.
+ */
 function withReport({ primary }: Facts, decide: (report: PrimaryReport) => Step): Step {
   if (primary === 'lost') return { wait: 'primary lost, standby not in sync' };
   return typeof primary === 'object' ? decide(primary) : { wait: 'primary does not answer' };
@@ -67,7 +73,7 @@ function withReport({ primary }: Facts, decide: (report: PrimaryReport) => Step)
 
 function whileAsync(pair: Pair, facts: Facts, { rule, replica }: PrimaryReport): Step {
   const { desired, standby, freeNode, unusedId } = facts;
-  // A delayed call has set it, or a restored record has forgotten it. All commits wait for it.
+  // A delayed call has set this rule, or a restored record has forgotten it. It blocks all commits, so remove it.
   if (rule) return leave(pair, rule);
   if (!pair.standby) {
     if (desired === 'no standby') return { wait: 'not wanted' };
@@ -90,7 +96,7 @@ function whileJoining(pair: Pair, phase: Phase & { is: 'joining' }, facts: Facts
 
 function whileInSync(pair: Pair, rule: SyncRule, facts: Facts): Step {
   const { desired, primary, standby } = facts;
-  // With both away, the record stays, so that whichever returns first can serve.
+  // If both are down, the record stays as it is, so that whichever returns first can serve.
   if (primary === 'lost') return standby === 'up' ? enter(pair, { is: 'promoting', rule }) : { wait: 'both lost' };
   const isBroken = typeof primary === 'object' && !(hasRule(primary, rule) && canServe(rule, facts, primary));
   if (isBroken) return leave(pair, rule);
@@ -110,12 +116,12 @@ function whileForced(pair: Pair, { clone, ...standby }: NonNullable<Facts['force
   return facts.standby === 'up' ? enter(pair, { is: 'promoting', rule }) : { wait: 'both lost' };
 }
 
-/** Any node may have become the primary since the backup, and any standby may have left. */
+/** Any node may have become the primary since the managers' backup, and any standby may have left. */
 function whileInDoubt(pair: Pair, { copies }: Facts): Step {
   if (!copies) return { wait: 'nodes must answer' };
   const [latest] = copies.toSorted((a, b) => b.epoch - a.epoch);
   if (!latest || latest.epoch < pair.epoch) return { wait: 'latest copy missing' };
-  // A promotion from before the restore may still arrive, and takes the next epoch.
+  // Skip one epoch: a promotion from before the restore may still arrive, and would take the next one.
   const epoch = latest.epoch + 2;
   const phase: Phase = { is: 'reclaiming', found: latest.epoch };
   return { record: { epoch, primary: latest.node, standby: undefined, phase } };

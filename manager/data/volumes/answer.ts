@@ -1,4 +1,8 @@
-/** What the answer of one node means for the record of a volume. Pure. */
+/**
+ * Applies what one node reports about its volumes (its answer to a "survey") to a volume's record. The record names the
+ * "true copy" (the authoritative one), and lists stale (replaced) and split (diverged) copies. A "mark" is a random id
+ * beside the files that identifies the true copy. Pure.
+ */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { OWNERS_LEVEL } from '../../../model/features/table.js';
@@ -24,17 +28,21 @@ import type { StoreView } from '../../store/types.js';
 
 export interface Answer {
   nodeId: string;
-  /** By name. It has all volumes that `namesOn` lists, unless the node lacks them. Times are by the manager's clock. */
+  /**
+   * By volume name. Includes every volume from `listNamesOnNode` that the node has. Times are by the manager's clock.
+   */
   found: ReadonlyMap<string, VolumeFinding>;
 }
 
-/** Returns the names in the engine for which the node must be asked. */
+/** Returns the engine's volume names that the node must be asked about. */
 export const namesOn = ({ name, copies }: Volume, nodeId: string): string[] => [
   name,
   ...copies.flatMap((copy) => (copy.node_id === nodeId && copy.name) || []),
 ];
 
-/** Whether the record says the same about the node as when that was asked. Otherwise its answer may be out of date. */
+/**
+ * Whether the record says the same about the node as when the node was asked. Otherwise its answer may be out of date.
+ */
 export function isAsAsked(volume: Volume, asked: Volume | undefined, nodeId: string): boolean {
   const about = ({ generation, node_id, mark, has_data, missing, copies }: Volume): unknown[] => [
     generation,
@@ -44,7 +52,10 @@ export function isAsAsked(volume: Volume, asked: Volume | undefined, nodeId: str
   return asked !== undefined && sameMessage(about(volume), about(asked));
 }
 
-/** Returns the record with what the node has. Another copy never becomes the true one here. `now`: RFC 3339. */
+/**
+ * Returns the record, updated with what the node has. This never makes another copy the true copy. `now` is an RFC 3339
+ * time.
+ */
 export function withAnswer(view: StoreView, stored: Volume, { nodeId, found }: Answer, now: string): Volume {
   const copies = stored.copies.flatMap((copy) =>
     copy.node_id === nodeId ? (checkedCopy(stored, copy, found.get(copy.name || stored.name), now) ?? []) : copy,
@@ -63,16 +74,16 @@ export function isWrittenLate(copy: VolumeCopy, { modified }: VolumeFinding): bo
   return modified > until;
 }
 
-/** Returns undefined if the node no longer has it. */
+/** Returns the updated copy, or undefined if the node no longer has it. */
 function checkedCopy(
   { survey }: Volume,
   copy: VolumeCopy,
   finding: VolumeFinding | undefined,
   now: string,
 ): VolumeCopy | undefined {
-  // A look at a volume that is gone makes an empty one.
+  // Accessing a volume that is gone creates an empty one, so that counts as gone too.
   if (!finding || (finding.empty && (finding.mark === '' || copy.state === 'split'))) return undefined;
-  // A store from a backup may not know that the copy has been the true one since.
+  // A store that was restored from a backup may not know that this copy has been the true copy since.
   const isMarkedAgain = Boolean(finding.mark) && finding.mark !== copy.mark;
   const isWatched = survey === 'after_recovery' ? copy.cause !== 'found' : copy.state === 'stale';
   const seen = { ...copy, mark: finding.mark ?? copy.mark };
@@ -86,16 +97,17 @@ function withOwnFinding(view: StoreView, volume: Volume, finding: VolumeFinding 
   // The node gets a new epoch before the record does.
   const mark = finding?.mark && epochOf(finding.mark) > epochOf(volume.mark) ? finding.mark : volume.mark;
   if (finding?.shared && missing === 'present' && mark === '') return { ...volume, has_driver: true };
-  // Without marks, nothing shows that a volume which has come back is the one that was missing.
+  // Without marks, nothing proves that a volume that has reappeared is the one that was missing.
   const isProven = mark !== '' && finding?.mark === mark;
   if (finding && !finding.shared && (isProven || (missing === 'present' && isSameCopy(finding, mark)))) {
-    // The node may have started a task of which the managers have never heard.
+    // The node may have started a task that the managers have never heard of.
     const hasData = has_data || ((isProven || isOfReplica(volume)) && !finding.empty);
     return { ...volume, has_driver: false, missing: 'present', has_data: hasData, mark: mark || (finding.mark ?? '') };
   }
   const isGone = !finding || finding.empty;
   if (isGuarded(view, volume)) return { ...volume, missing: isGone ? 'gone' : 'replaced' };
-  // A task may be about to create and mark the volume. After a recovery, those that the store knows may be long gone.
+  // A task may be about to create and mark the volume. But after the managers were restored, the tasks in the store may
+  // be long gone.
   if (volume.survey !== 'after_recovery' && tasksOn(view, volume).length > 0) return volume;
   if (!isGone) return { ...volume, has_driver: finding.shared, missing: 'present', mark: finding.mark ?? '' };
   if (isOfReplica(volume)) return emptied(volume);
@@ -103,8 +115,8 @@ function withOwnFinding(view: StoreView, volume: Volume, finding: VolumeFinding 
 }
 
 /**
- * Whether tasks must wait if the true copy is missing. Whoever removes a volume that no service uses wants a new
- * beginning, unless it has backups.
+ * Whether tasks must wait if the true copy is missing. A user who removes an unused volume wants to start afresh,
+ * unless the volume has backups.
  */
 function isGuarded(view: StoreView, volume: Volume): boolean {
   const { has_data, in_use, survey, missing, backup_status } = volume;
@@ -120,7 +132,7 @@ function isUnknownCopy(view: StoreView, volume: Volume, nodeId: string, finding:
   return Boolean(finding.mark) || hasRunThere || volume.survey === 'after_recovery' || suits(view, volume, nodeId);
 }
 
-/** Whether no record has the node's volume of this name, and no task is about to give it one. */
+/** Whether no record claims the node's volume of this name, and no task is about to create a record for it. */
 export function isUnclaimed(view: StoreView, volume: Volume, nodeId: string): boolean {
   const others = [...view.volumes.byName(volume.name)].filter(({ id }) => id !== volume.id);
   if ([volume, ...others].some((each) => each.node_id === nodeId || copyOn(each, nodeId))) return false;

@@ -1,4 +1,6 @@
-/** Asks a node about its volumes, in the way that its version supports. */
+/**
+ * Asks a node about its volumes (a "survey"). For a node that is too old for that call, falls back to its engine's API.
+ */
 import { hasDriver, type EngineVolume } from '../../../engine/archives/volume-folder.js';
 import type { Clock } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
@@ -21,7 +23,10 @@ interface Options {
   clock: Clock;
 }
 
-/** Throws NODE_TOO_OLD, and the errors of the call. */
+/**
+ * Surveys the node, and converts its file times to this manager's clock. Throws NODE_TOO_OLD, and the errors of the
+ * call.
+ */
 export async function surveyNode({ callNode, clock }: Options, ...call: Parameters<AskNode>): Promise<Answer> {
   const [nodeId, question, signal] = call;
   const began = clock.now();

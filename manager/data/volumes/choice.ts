@@ -1,4 +1,7 @@
-/** What the records of a name say after a user has chosen one copy, with `swarm volume use`. Pure. */
+/**
+ * Computes the records of a volume name after a user has chosen, with `swarm volume use`, which copy is the "true copy"
+ * (the authoritative one). The other copies become stale (replaced). A "mark" is the id beside a copy's files. Pure.
+ */
 import { rfc3339, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -27,15 +30,15 @@ import { formerRecordOf, resolveVolume, shownNode, tasksOn } from '../../rules/v
 import { clearedFor } from '../../rules/volumes/operation.js';
 import type { StoreView } from '../../store/types.js';
 
-/** `nodeId`: "" for an empty volume. `mark`: the one that the copy has now, if it got a new one. */
+/** `nodeId` is "" for a new, empty volume. `mark` is set if the chosen copy has got a new mark. */
 export interface Choice {
   nodeId: string;
   mark?: string;
 }
 
 /**
- * Returns the record that the choice concerns. Replicas that have always had their own copies have one for each node, and
- * then the node says which. Throws as `resolveVolume`, and VOLUME_NO_COPY.
+ * Returns the record that the choice concerns. Replicas that have always had their own copies have one record per node,
+ * and then the node selects the record. Throws VOLUME_NO_COPY, and the errors of `resolveVolume`.
  */
 export function recordToChooseIn(view: StoreView, ref: string, nodeId: string): Volume {
   const records = [...view.volumes.byName(ref)];
@@ -94,11 +97,11 @@ const rivalOf = (view: StoreView, volume: Volume, nodeId: string): Volume | unde
 const isUnusedCopy = (view: StoreView, volume: Volume): boolean =>
   volume.node_id !== '' && !volume.in_use && !volume.has_driver && admits(view, volume, 'change of records');
 
-/** Whether the user chooses the copy of one replica, and no service has ever been bound to any. */
+/** Whether the user chooses the copy of one replica, and no service has ever been bound to any record of the name. */
 const isAmongReplicas = (view: StoreView, volume: Volume, nodeId: string): boolean =>
   nodeId !== '' && nodeId === volume.node_id && ![...view.volumes.byName(volume.name)].some(isFollowed);
 
-/** Makes it the copy to which the services return, with one replica or with `x-shared`. */
+/** Records the replicated services, so that they return to this copy once they have one replica or `x-shared`. */
 function withReplicas(view: StoreView, volume: Volume, nodeId: string): Volume {
   if (!isAmongReplicas(view, volume, nodeId)) return volume;
   const specs = [...view.tasks.byVolume(volume.name)].flatMap((task) => view.services.get(task.service_id)?.spec ?? []);
@@ -108,17 +111,19 @@ function withReplicas(view: StoreView, volume: Volume, nodeId: string): Volume {
 
 function chosen(view: StoreView, volume: Volume, choice: Choice, now: Millis): Volume {
   const { nodeId, mark = volume.mark } = choice;
-  /** The user gives up what a task writes while it is stopped, but not what one writes that nobody can stop. */
+  /**
+   * The user gives up what a task writes while it is being stopped, but not the writes of a task that nobody can stop.
+   */
   const givenUp = (node_id: string): Fate => {
     const tasks = tasksOn(view, { ...volume, node_id }).filter((task) => !isLost(task, view));
     const stop = tasks.length > 0 ? stopTimeOf(tasks) + limits.volume_stop_ms : 0;
     return stale(rfc3339(now + stop));
   };
   const returned = copyOn(volume, nodeId);
-  // A host that has joined again has left nothing on the node that it was.
+  // A host that has joined again as a new node has left no copy on its former node.
   const isLeft = view.nodes.get(volume.node_id) !== undefined && !(returned && isReturned(volume, returned));
   const time = rfc3339(now);
-  // The choice of another node cannot mean a standby's volume, so it does not give that up either.
+  // Choosing another node cannot refer to a standby's volume, so it does not give that volume up either.
   const isOpen = (copy: VolumeCopy): boolean => isClone(copy) && !keepsCopy(volume, nodeId);
   const copies = volume.copies.map((copy) =>
     copy.state === 'stale' || isOpen(copy) ? copy : { ...copy, ...givenUp(copy.node_id) },
@@ -137,8 +142,8 @@ function chosen(view: StoreView, volume: Volume, choice: Choice, now: Millis): V
 }
 
 /**
- * The copy of a replica was backed up under its own record, `origin`. Until the next backup, a restore must take that
- * one, and not one of the copy that the user has given up.
+ * The copy of a replica was backed up under its own record, `origin`. Until the next backup, a restore must use that
+ * record's backup, and not a backup of the copy that the user has given up.
  */
 function withBackupsOf(view: StoreView, origin: Volume | undefined, next: Volume, before: Volume): Volume {
   const former = formerRecordOf(view, before);

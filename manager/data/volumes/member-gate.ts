@@ -1,4 +1,7 @@
-/** Keeps a move or a scheduled backup from stopping a member of a clustered store while another one is unavailable. */
+/**
+ * Keeps a move or a scheduled backup from stopping a member of a quorum group (a clustered store such as etcd) while
+ * another member is unavailable.
+ */
 import type { Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { formatWait } from '../../../lib/format.js';
@@ -10,7 +13,7 @@ import { tasksOn } from '../../rules/volumes/find.js';
 import type { StoreChange } from '../../store/types.js';
 import type { HoldGate, Run } from './run.js';
 
-/** No commit reports that a member has run for long enough. */
+/** The gate polls, since no commit signals that a member has been running for long enough. */
 const LOOK_AGAIN: Millis = 1_000;
 
 export class MemberGate implements HoldGate {
@@ -20,7 +23,10 @@ export class MemberGate implements HoldGate {
     this.#run = run;
   }
 
-  /** Returns whether it had to wait. Gives up in the end, since the operation keeps others of its volumes waiting. */
+  /**
+   * Waits until the tasks may stop, and returns whether it had to wait. Throws after a timeout, since the operation
+   * blocks other operations on its volumes.
+   */
   async wait(): Promise<boolean> {
     const run = this.#run;
     const end = run.clock.monotonic() + limits.member_wait_ms;

@@ -19,7 +19,10 @@ import { resolveVolume, shownNode, tasksOn } from '../../rules/volumes/find.js';
 import { forceMove, sharingOperation, updated, withOperation } from '../../rules/volumes/operation.js';
 import type { Store, StoreView } from '../../store/types.js';
 
-/** Stores a move, which the leader then carries out. If such a move is under way, only `force` changes it. */
+/**
+ * Stores the request to move a volume, which the leader then carries out. If such a move is in progress, only `force`
+ * changes it.
+ */
 export async function moveVolume(
   { store, clock, random }: { store: Store; clock: Clock; random: Random },
   { ref, node, max_pause, force }: MoveVolumeRequest,
@@ -84,7 +87,7 @@ export function previewMove(moment: Moment, { ref, node, force }: MoveVolumeRequ
   };
 }
 
-/** `nodeId` "": to any node. */
+/** An empty `nodeId` matches any destination. */
 const isMovingTo = (volume: Volume, nodeId: string): boolean =>
   isBeingMoved(volume) && [futureNodeOf(volume), ''].includes(nodeId);
 

@@ -1,4 +1,8 @@
-/** The procedure of a move. docs/internals/volumes.md has the steps and their reasons. */
+/**
+ * The procedure that moves a volume to another node. It copies the files to a staging volume in passes while the tasks
+ * run, then stops the tasks (a "hold") for a last pass. The new node "adopts" the staging volume by renaming it into
+ * place, and the old copy becomes stale. docs/internals/volumes.md has the reasons for each step.
+ */
 import { millisToNanos, nanosToMillis, rfc3339, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { formatBytes, formatWait } from '../../../lib/format.js';
@@ -54,7 +58,7 @@ class Move {
     const run = this.#run;
     await this.#prepareImages();
     const expected = await this.#copyWhileRunning();
-    await this.#prepareImages(); // a deploy may have brought others
+    await this.#prepareImages(); // a deploy may have changed the images
     const limit = this.#limitFor(expected);
     run.report({ step: `stopping its tasks, for at most ${formatWait(limit)}` });
     await run.hold(limit, run.volumes, this.#members);
@@ -95,7 +99,7 @@ class Move {
         const expected = pace.pauseFor(changes, scanned - began);
         this.#run.report({ expected_pause: millisToNanos(Math.round(expected)) });
         if (!pace.isWorthAPass(changes)) {
-          // The tasks write on during a wait, so the estimate is out of date after one.
+          // The tasks keep writing during a wait, so the estimate must be made again.
           if (await this.#members.wait()) continue;
           return expected;
         }
@@ -135,7 +139,10 @@ class Move {
     }
   }
 
-  /** Throws MOVE_PAUSE_TOO_LONG, since tasks should not stop for a pass that will be too slow. */
+  /**
+   * Returns how long the tasks may be stopped. Throws MOVE_PAUSE_TOO_LONG, since tasks should not stop for a pass that
+   * will be too slow.
+   */
   #limitFor(expected: Millis): Millis {
     const asked = nanosToMillis(this.#run.operation.max_pause);
     if (asked > 0 && expected > asked)
@@ -144,7 +151,7 @@ class Move {
     return asked || grace + Math.max(limits.move_pause_least_ms, 1000 * Math.ceil((LEEWAY * expected) / 1000));
   }
 
-  /** Returns the plan for the present state of the store. Throws if the move has become wrong. */
+  /** Returns the plan for the current state of the store. Throws if the move is no longer valid. */
   #plan(): MovePlan {
     const { view, volume, volumes } = this.#run;
     const plan = planMove(view, view.volumes.get(volume.id) ?? volume, this.#nodeId);
@@ -162,7 +169,10 @@ class Move {
     const since = rfc3339(this.#run.clock.now());
     return withCopy(volume, { node_id: this.#nodeId, since, mark: this.#run.mark, ...stale(since) });
   }
-  /** Data that the new node has set aside is only stale if it was so before this move. */
+  /**
+   * Removes the provisional stale copy again. Data that the new node has set aside is only stale if it was so before
+   * this move.
+   */
   #withoutStaleCopy(volume: Volume): Volume {
     return { ...volume, copies: volume.copies.filter(({ mark }) => mark !== this.#run.mark) };
   }

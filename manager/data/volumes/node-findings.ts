@@ -1,4 +1,7 @@
-/** Asks the nodes what their engines have besides the cluster's objects. */
+/**
+ * Asks the nodes what their engines have besides the cluster's objects: Compose projects, the volumes that images
+ * declare, and anonymous volumes.
+ */
 import { limits } from '../../../lib/limits.js';
 import { nodeName } from '../../../model/node/name.js';
 import type { FindComposeProjectsRequest } from '../../../proto/gen/swarm/v1/FindComposeProjectsRequest.js';

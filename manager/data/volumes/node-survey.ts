@@ -1,4 +1,8 @@
-/** What a node is asked about all its volumes, and what follows from its answer. Pure. */
+/**
+ * Builds the query with which one node is asked about all its volumes (a "survey"), and applies its answer. A volume's
+ * record names its "true copy" (the authoritative one) and its stale (replaced) copies. A "mark" is a random id beside
+ * the files that identifies the true copy. Pure.
+ */
 import { OWNERS_LEVEL } from '../../../model/features/table.js';
 import { isRelocating } from '../../../model/volume/activity.js';
 import { admits } from '../../../model/volume/arbiter.js';
@@ -13,7 +17,7 @@ import type { StoreChange, StoreView } from '../../store/types.js';
 import { isAsAsked, isUnclaimed, namesOn, suits, withAnswer, type Answer } from './answer.js';
 import type { Question } from './ask-node.js';
 
-/** `reads`: the node looks for late writes in its stale copies, which may take seconds. */
+/** With `reads`, the node scans its stale copies for late writes, which may take seconds. */
 export function questionFor(volumes: readonly Volume[], nodeId: string, { reads }: { reads: boolean }): Question {
   const names = [...new Set(volumes.flatMap((volume) => namesOn(volume, nodeId)))];
   const stale = volumes.flatMap(({ name, copies }) =>
@@ -22,7 +26,7 @@ export function questionFor(volumes: readonly Volume[], nodeId: string, { reads 
   return { names, unread: names.filter((name) => !reads || !stale.includes(name)), marked: true };
 }
 
-/** Whether the node has a true copy that a service needs, and that no running task has. */
+/** Whether the node has a true copy that a service needs, but that no running task has mounted. */
 export const isAtRestOn = (view: StoreView, volume: Volume, nodeId: string): boolean =>
   volume.node_id === nodeId &&
   volume.in_use &&
@@ -31,8 +35,9 @@ export const isAtRestOn = (view: StoreView, volume: Volume, nodeId: string): boo
   !tasksOn(view, volume).some(({ status }) => status.state === 'running');
 
 /**
- * Returns the copies whose marks must go. A store from an earlier backup takes one of them for the true copy, and must
- * see that it is not. A copy that a survey has found keeps its mark until a user has decided.
+ * Returns the copies whose marks must be removed. A store that is restored from an earlier backup would take one of
+ * them for the true copy, and must be able to see that it is not. A copy that a survey has discovered keeps its mark
+ * until a user has decided.
  */
 export function outdatedMarks(volume: Volume): VolumeCopy[] {
   if (volume.survey !== 'done' || isRelocating(volume)) return [];
@@ -43,7 +48,10 @@ export function outdatedMarks(volume: Volume): VolumeCopy[] {
 
 export type Marking = RequestOf<'volume-mark'>;
 
-/** Each marking names the mark that it replaces, so one that comes late cannot undo a user's choice. */
+/**
+ * Returns the marks to set or remove on the node. Each request names the mark that it replaces, so a delayed request
+ * cannot undo a user's choice.
+ */
 export function markingsOn(volumes: readonly Volume[], { nodeId, found }: Answer, newMark: () => string): Marking[] {
   return volumes.flatMap((volume): Marking[] => {
     const { name, node_id, mark, has_data, missing, survey } = volume;
@@ -58,13 +66,16 @@ export function markingsOn(volumes: readonly Volume[], { nodeId, found }: Answer
 
 interface Taken {
   answer: Answer;
-  /** The records when the node was asked, by their ids. */
+  /** The records as they were when the node was asked, by id. */
   asked: ReadonlyMap<string, Volume>;
-  /** RFC 3339. */
+  /** An RFC 3339 time. */
   now: string;
 }
 
-/** Returns the changes for the records of a name. Undefined: they have changed since, so the node must be asked again. */
+/**
+ * Returns the changes for the records of a name, or undefined if they have changed since the query, so that the node
+ * must be asked again.
+ */
 export function takeAnswer(view: StoreView, name: string, { answer, asked, now }: Taken): StoreChange[] | undefined {
   const { nodeId, found } = answer;
   const records = [...view.volumes.byName(name)];
@@ -81,14 +92,14 @@ export function takeAnswer(view: StoreView, name: string, { answer, asked, now }
   const changes = concerned.flatMap((volume) => {
     if (!isKnownThere(volume) && volume !== owner) return [];
     const next = withAnswer(view, volume, answer, now);
-    // A survey of all nodes gives a record its first true copy.
+    // Only a survey of all nodes may give a record its first true copy, so request one.
     const isFirst = volume.node_id === '' && !copyOn(volume, nodeId) && copyOn(next, nodeId);
     return sameMessage(volume, next) ? [] : [updated(isFirst ? { ...volume, survey: 'due' } : next)];
   });
   return owner || mark === '' ? changes : [...changes, ...recordFor(view, name, answer)];
 }
 
-/** Returns the record to which a copy on the node belongs, if no record knows it yet. */
+/** Returns the record to which a copy on the node belongs, for a copy that no record lists yet. */
 function ownerOf(view: StoreView, records: readonly Volume[], nodeId: string, mark: string): Volume | undefined {
   const followed = records.filter(isFollowed);
   return (
@@ -98,7 +109,10 @@ function ownerOf(view: StoreView, records: readonly Volume[], nodeId: string, ma
   );
 }
 
-/** A service that is deployed again must find the data that it had, although a restored store has never heard of it. */
+/**
+ * Creates a record for a marked volume. A service that is deployed again must find the data that it had, even if the
+ * store was restored from a backup that predates the volume.
+ */
 function recordFor(view: StoreView, name: string, { nodeId, found }: Answer): StoreChange[] {
   const { mark = '', empty = true, stack = '' } = found.get(name) ?? {};
   const isTaken = (id: string): boolean => view.volumes.get(id) !== undefined;

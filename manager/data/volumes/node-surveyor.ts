@@ -1,11 +1,12 @@
 /**
- * The node surveyor: compares the records of volumes with what a node has, whenever that may have changed unseen. So it
- * asks each node that returns or joins, and a new leader asks all of them.
+ * The node surveyor: compares the volume records with what a node actually has, whenever that may have changed
+ * unnoticed. So it asks each node that returns or joins, and a new leader asks all of them. The "true copy" is a
+ * volume's authoritative copy, and a "mark" is the id beside its files that identifies it.
  *
- * - Owns: `missing` of a volume; the marks of copies at rest; `unsurveyed_nodes` of the cluster.
+ * - Owns: `missing` of a volume; the marks of copies that are not in use; `unsurveyed_nodes` of the cluster.
  * - Watches: nodes; volumes; tasks with volumes.
- * - Writes: these fields; copies that are gone, unknown or written; records for marked volumes that have none.
- * - Never: makes another copy the true one; changes the files of a volume.
+ * - Writes: these fields; copies that are gone, newly found or written to; records for marked volumes that have none.
+ * - Never: makes another copy the true copy; changes the files of a volume.
  */
 import { rfc3339, type Millis } from '../../../lib/clock.js';
 import { hasCode, messageOf, SwarmError } from '../../../lib/errors.js';
@@ -28,15 +29,18 @@ import type { AskNode } from './ask-node.js';
 import { isAtRestOn, markingsOn, outdatedMarks, questionFor, takeAnswer, type Marking } from './node-survey.js';
 import { canBeAsked } from './survey.js';
 
-/** The agents of a dead manager have found another one by then. */
+/** By then, the agents of a dead manager have reconnected to another one. */
 const AFTER_ELECTION_MS: Millis = 5000;
 const ASK_AGAIN_MS: Millis = 5000;
 
-/** Its keys are ids of nodes. */
+/** The loop's keys are node ids. */
 export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode; callNode: CallNode }> {
   readonly name = 'node-surveyor';
   protected override readonly concurrency = 8;
-  /** When each node last read the files of its stale copies, by the monotonic clock. Without an entry, it must. */
+  /**
+   * When each node last scanned the files of its stale (replaced) copies, by the monotonic clock. Without an entry, a
+   * scan is due.
+   */
   readonly #readAt = new Map<string, Millis>();
 
   override async stop(): Promise<void> {
@@ -44,7 +48,7 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode; callNo
     this.#readAt.clear();
   }
 
-  /** Asks the node soon, also about the files of its stale copies. */
+  /** Surveys the node soon, including the files of its stale copies. */
   survey(nodeId: string): void {
     this.#readAt.delete(nodeId);
     this.enqueue(nodeId);
@@ -64,7 +68,7 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode; callNo
       log.debug({ loop: this.name, node: nodeId, reason: messageOf(error) }, 'a node has not told its volumes');
       this.#askAgain(nodeId);
     }
-    // No container keeps anybody from removing such a volume, and no task would notice it.
+    // Check idle true copies more often: no container keeps anybody from removing them, and no task would notice.
     const isWatched = [...store.view.volumes.values()].some((volume) => isAtRestOn(store.view, volume, nodeId));
     this.enqueueAfter(nodeId, isWatched ? limits.volume_watch_ms : limits.volume_recheck_ms);
   }
@@ -95,7 +99,10 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode; callNo
     return isWhole;
   }
 
-  /** Marks true copies that have no mark, and takes it from replaced ones. Returns what the node has after that. */
+  /**
+   * Marks true copies that have no mark, and removes the mark from replaced copies. Returns the answer with the new
+   * marks.
+   */
   async #withMarks(answer: Answer, volumes: readonly Volume[]): Promise<Answer> {
     const found = new Map(answer.found);
     for (const marking of markingsOn(volumes, answer, () => newId(this.options.random))) {
@@ -109,7 +116,7 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode; callNo
     try {
       return await callNode(nodeId, 'volume-mark', marking, { signal: this.jobs.signal });
     } catch (error) {
-      // What the node has said about its other volumes counts also if its disk is full.
+      // The node's answer about its other volumes still counts if its disk is full.
       if (!hasCode(error, 'FILE_UNWRITABLE')) throw error;
       log.warn({ node: nodeId, volume: marking.name, reason: messageOf(error) }, 'cannot mark a volume');
       return {};
@@ -129,13 +136,13 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode; callNo
       if (event.action !== 'update') return;
       const [{ status, node_id }, before] = [event.object, event.old.status];
       if (before.state !== status.state) this.#noteTask(event.object);
-      // Its service may be gone, and then only a survey gives the volume a record.
+      // The task's service may be gone, and then only a survey gives the volume a record.
       if (before.written_volumes.length < status.written_volumes.length) this.enqueue(node_id);
     },
     volume: (event) => event.action === 'update' && this.#noteVolume(event.object, event.old),
   };
 
-  /** A task that ends may have found its volume missing, or have written to another copy than the true one. */
+  /** A task that terminates may have found its volume missing, or have written to a copy other than the true copy. */
   #noteTask(task: Task): void {
     const { view } = this.options.store;
     const { node_id: nodeId, status } = task;
@@ -160,7 +167,7 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode; callNo
     if (lacksMark(volume) && (!lacksMark(old) || old.node_id !== node_id)) this.enqueue(node_id);
     if (old.operation && !operation && history.at(-1)?.state !== 'succeeded')
       for (const id of [node_id, old.operation.node_id]) this.survey(id);
-    // A standby may have ended before it had any data.
+    // A standby may have stopped before its volume had any data.
     for (const copy of volume.copies.filter(isClone))
       if (!old.copies.some(({ name }) => name === copy.name)) this.survey(copy.node_id);
     const before = outdatedMarks(old).map((copy) => copy.mark);
@@ -168,14 +175,14 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode; callNo
   }
 }
 
-/** A cluster without volumes asks nobody. */
+/** A cluster without volumes needs no surveys. */
 function isNeeded(view: StoreView): boolean {
   if (!tracksVolumes(view.cluster())) return false;
   if (view.volumes.size > 0 || (view.cluster()?.unsurveyed_nodes.length ?? 0) > 0) return true;
   return [...view.tasks.values()].some(({ spec }) => spec.container_spec.project_mounts.some(mayBeReproducible));
 }
 
-/** An upgraded node can keep marks. */
+/** Whether the node can be surveyed again, or was upgraded, so that it may now support marks. */
 const hasReturned = (node: Node, old: Node | undefined): boolean =>
   canBeAsked(node) && (!old || !canBeAsked(old) || nodeLevel(old) !== nodeLevel(node));
 

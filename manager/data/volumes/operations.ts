@@ -1,7 +1,7 @@
 /**
- * Carries out the operations on volumes: moves, backups and restores.
+ * The leader's loop that runs the operations on volumes: moves, backups and restores.
  *
- * - Owns: `hold` of a volume, and its `operation` from the request to the end.
+ * - Owns: `hold` of a volume (a time-limited stop of its tasks), and its `operation` from the request to the end.
  * - Watches: volumes.
  * - Writes: these fields, and what a procedure commits with them.
  * - Never: lets a hold outlast its limit; stops or starts a task, which the orchestrator does for a hold.
@@ -17,12 +17,14 @@ import type { StoreChange } from '../../store/types.js';
 import type { Watches } from '../../store/watches.js';
 import { Run, type Procedure } from './run.js';
 
-/** Those that begin with "set" serve the operations of whole stacks. */
+/**
+ * The procedure for each kind of operation. Keys that begin with "set" are for backup sets, which cover whole stacks.
+ */
 export type Procedures = Partial<Record<`${'' | 'set '}${VolumeOperation['kind']}`, Procedure>>;
 
 export class VolumeOperations extends KeyedLoop<LoopOptions & { procedures: Procedures }> {
   readonly name = 'volume-operations';
-  /** By the volume's id. */
+  /** The runs in progress, by volume id. */
   readonly #runs = new Map<string, Run>();
   readonly #queued = new Set<string>();
 
@@ -43,7 +45,7 @@ export class VolumeOperations extends KeyedLoop<LoopOptions & { procedures: Proc
       return;
     }
     const procedure = operation && this.options.procedures[`${operation.stack === '' ? '' : 'set '}${operation.kind}`];
-    if (stored && isPromoting(stored)) return; // the standby's loop carries it out
+    if (stored && isPromoting(stored)) return; // the standby loop runs promotions
     // One run serves all records of an operation.
     if (!procedure || sharingOperation(store.view, stored)[0]?.id !== id) return;
     if (!this.#hasRoomFor(operation)) return void this.#queued.add(id);
@@ -65,7 +67,7 @@ export class VolumeOperations extends KeyedLoop<LoopOptions & { procedures: Proc
     },
   };
 
-  /** An operation that was preempted on one of its volumes ends on all. */
+  /** Returns the writes that end an operation on all its volumes after it was preempted on one of them. */
   #orphansOf(id: string): StoreChange[] {
     const {
       store: { view },
@@ -81,7 +83,7 @@ export class VolumeOperations extends KeyedLoop<LoopOptions & { procedures: Proc
 
   /**
    * Scheduled backups and tests each have their own queue, so that no restore waits for them. An operation that has
-   * begun may hold tasks.
+   * already begun never waits, since it may have stopped tasks.
    */
   #hasRoomFor(operation: VolumeOperation): boolean {
     const alike = [...this.#runs.values()].filter((run) => queueOf(run.operation) === queueOf(operation));

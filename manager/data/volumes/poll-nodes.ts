@@ -1,4 +1,4 @@
-/** Asks many nodes the same question. Those that do not answer at once are left out. */
+/** Sends the same call to many nodes. Nodes that fail or do not answer quickly are left out of the result. */
 import type { Clock, Millis } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -15,7 +15,10 @@ export interface PollOptions {
   clock: Clock;
 }
 
-/** `among`: ids of nodes. The oldest are asked first, since a swarm begins on the server that ran Compose. */
+/**
+ * `among` restricts the call to these node ids. The oldest nodes are asked first, since a swarm begins on the server
+ * that ran Compose.
+ */
 export async function pollNodes<Name extends CallName>(
   { store, callNode, clock }: PollOptions,
   name: Name,

@@ -3,7 +3,10 @@ import type { VolumeProgress } from '../../../proto/types.js';
 
 type Amount = Pick<VolumeProgress, 'bytes' | 'total_bytes'>;
 
-/** The sum has a total only when each volume has one or is done. Otherwise it would grow, and the share would fall. */
+/**
+ * The sum has a total only when each volume has one or is done. Otherwise the total would grow, and the percentage
+ * would fall.
+ */
 export class ProgressSum {
   readonly #parts: Map<string, Amount & { isDone: boolean }>;
 

@@ -45,7 +45,10 @@ interface Options {
 
 const MAY_HAVE_MORE = 'may have data that the true copy lacks';
 
-/** Serves the users' requests about the records of volumes and their copies. */
+/**
+ * Serves the users' requests about volume records and their copies. A record names the "true copy" (the authoritative
+ * one), and lists stale (replaced) and split (diverged) copies. A "mark" is the id beside a copy's files.
+ */
 export class VolumeApi {
   readonly #options: Options;
   readonly #store: Store;
@@ -107,7 +110,10 @@ export class VolumeApi {
     return volume;
   }
 
-  /** Returns the mark that the node's copy has from now on. Throws VOLUME_NO_COPY and VOLUME_EMPTY. */
+  /**
+   * Checks that the node has the chosen copy, and returns the mark that the copy has from now on. Throws VOLUME_NO_COPY
+   * and VOLUME_EMPTY.
+   */
   async #accept(volume: Volume, nodeId: string, signal: AbortSignal): Promise<string> {
     const { view } = this.#store;
     const { name } = volume;
@@ -126,7 +132,10 @@ export class VolumeApi {
     if (!finding) throw swarmError('VOLUME_NO_COPY', { name, node: shownNode(this.#store.view, nodeId) });
     return finding;
   }
-  /** Another copy gets a new mark, since the leader may be about to remove its old one. "": the node keeps none. */
+  /**
+   * Marks the node's copy, and returns the mark, or "" if the node cannot store marks. A copy other than the true copy
+   * gets a new mark, since the leader may be about to remove its old one.
+   */
   async #mark(volume: Volume, nodeId: string, signal: AbortSignal): Promise<string> {
     const { callNode, random } = this.#options;
     const request = { name: volume.name, mark: (nodeId === volume.node_id && volume.mark) || newId(random) };
@@ -138,7 +147,10 @@ export class VolumeApi {
     }
   }
 
-  /** A name without a record needs no note: the survey finds the data when a service mounts it. */
+  /**
+   * Records that a user has copied files into the node's volume. A name without a record needs no entry: the data is
+   * discovered when a service mounts it.
+   */
   async noteCopy({ name, node }: VolumeOnNode, signal: AbortSignal): Promise<void> {
     const { id: nodeId } = resolveNode(this.#store.view, node);
     const known = recordForCopy(this.#store.view, name, nodeId);
@@ -180,7 +192,10 @@ export class VolumeApi {
     await this.#options.callNode(nodeId, 'volume-remove', { name }, { signal });
     await this.#store.update((view) => this.#forget(ownerOf(view, name, nodeId)));
   }
-  /** Looks at both copies, since the record may not know yet that somebody has written to one, or removed the other. */
+  /**
+   * Returns why a stale copy is still needed, after inspecting both it and the true copy. The record may not know yet
+   * that somebody has written to the one, or removed the other.
+   */
   async #whyNeededStill(owner: Owner | undefined, signal: AbortSignal): Promise<string | undefined> {
     if (!owner?.copy) return undefined;
     const { volume, copy } = owner;
@@ -240,7 +255,7 @@ function recordForCopy(view: StoreView, name: string, nodeId: string): Volume | 
   return records.find(({ node_id }) => node_id === nodeId) ?? (more.length === 0 ? bound : undefined);
 }
 
-/** The record that knows a volume of an engine. Without `copy`, that is its true copy. */
+/** The record that lists one of an engine's volumes. If `copy` is unset, that volume is the record's true copy. */
 interface Owner {
   volume: Volume;
   copy?: VolumeCopy;
@@ -256,7 +271,10 @@ function ownerOf(view: StoreView, name: string, nodeId: string): Owner | undefin
   return undefined;
 }
 
-/** Only a stale copy is known to have a successor, and only while that can be reached. */
+/**
+ * Returns why a copy must not be removed without `force`. Only a stale copy is known to have a successor, and only
+ * while that successor can be reached.
+ */
 function whyNeeded(view: StoreView, owner: Owner | undefined): string | undefined {
   if (!owner)
     return tracksVolumes(view.cluster()) ? 'is no copy of a volume that the swarm knows' : 'may be the only copy';

@@ -1,4 +1,7 @@
-/** One attempt of an operation: what its procedure may do to the store. */
+/**
+ * One attempt at a volume operation (a move, backup, restore or restore test), and the store updates that its procedure
+ * may make. A "hold" stops the volume's tasks for a limited time. The "true copy" is the volume's authoritative copy.
+ */
 import { must } from '../../../lib/assert.js';
 import {
   millisToNanos,
@@ -28,7 +31,7 @@ import { ProgressSum } from './progress-sum.js';
 export type VolumeChange = (volume: Volume, view: StoreView) => Volume;
 
 export interface Outcome {
-  /** For the user: what was done. */
+  /** Tells the user what was done. */
   message: string;
   warnings?: readonly string[];
   /** Committed together with the end of the operation and of its hold. If it throws, the operation has failed. */
@@ -38,11 +41,14 @@ export interface Outcome {
 /** The steps of one kind of operation. A new leader runs them again from the start. */
 export interface Procedure {
   run(run: Run): Promise<Outcome>;
-  /** Committed together with a failure. */
+  /** Returns the record to commit together with a failure. */
   failed?(volume: Volume, message: string): Volume;
-  /** Removes what the attempt has left on nodes. Runs after its end, whatever that was, while tasks are free. */
+  /**
+   * Removes what the attempt has left on nodes. Runs after the attempt has ended, successfully or not, and after the
+   * hold is released.
+   */
   cleanUp?(run: Run, signal: AbortSignal): Promise<void>;
-  /** Whether the next attempt keeps the hold of the one before, since that one may have replaced the data. */
+  /** Whether the next attempt keeps the previous attempt's hold, since that attempt may have replaced the data. */
   keepsHold?: boolean;
 }
 
@@ -50,7 +56,7 @@ export interface Procedure {
 export interface HoldGate {
   /** Resolves when `admit` is likely to agree. */
   wait(): Promise<unknown>;
-  /** Returns what to commit together with the hold. Undefined: it must not begin now. */
+  /** Returns the writes to commit together with the hold, or undefined if the hold must not begin now. */
   admit(): StoreChange[] | undefined;
 }
 
@@ -60,16 +66,16 @@ export interface RunOptions {
   log: Log;
 }
 
-/** What the steps for a single volume need of a run. */
+/** The part of a run that the steps for a single volume need. */
 export type VolumeRun = Pick<Run, 'volume' | 'operation' | 'view' | 'clock' | 'signal' | 'mark' | 'report' | 'update'>;
 
 export class Run {
   /** The record and its operation when the attempt began. */
   readonly volume: Volume;
   readonly operation: VolumeOperation;
-  /** That record, and those that share its operation. Each change applies to all of them. */
+  /** `volume`, and the records that share its operation. Each change applies to all of them. */
   readonly volumes: readonly Volume[];
-  /** For the copy that this attempt fills. */
+  /** The mark (an id stored beside the files) for the copy that this attempt fills. */
   readonly mark: string;
   readonly view: StoreView;
   readonly clock: Clock;
@@ -113,7 +119,7 @@ export class Run {
       ...(isNewStep && { bytes: 0, total_bytes: 0, phase: 'working' }),
       ...progress,
     };
-    // Nobody watches a scheduled backup, which may take hours.
+    // Skip byte counts of automatic operations: nobody watches a scheduled backup, which may take hours.
     const isWorthIt = isNewStep || !this.operation.automatic;
     if (!isWorthIt || this.#cancelReport || this.signal.aborted) return;
     this.#cancelReport = this.clock.after(limits.volume_progress_ms, () => {
@@ -130,7 +136,9 @@ export class Run {
     return this.update((volume) => volume);
   }
 
-  /** Changes the record, unless the operation is over. Throws VOLUME_CHANGED if the true copy is another one by now. */
+  /**
+   * Changes the record, unless the operation is over. Throws VOLUME_CHANGED if another copy has become the true copy.
+   */
   update(change: VolumeChange): Promise<void> {
     return this.#store.update((view) => this.#listChanges(view, change));
   }
@@ -145,8 +153,8 @@ export class Run {
   }
 
   /**
-   * Stops the tasks that use the true copy, and resolves when they have ended. They start again after `release`, with
-   * the end of the operation, or after `max`, which aborts the run. A job that uses the volume may finish first.
+   * Stops the tasks that use the true copy, and resolves when they have terminated. They start again after `release`,
+   * when the operation ends, or after `max`, which aborts the run. A job that uses the volume may finish first.
    */
   async hold(max: Millis, volumes = this.volumes, gate?: HoldGate): Promise<void> {
     const job = (): Task | undefined => this.#users(volumes).find(({ job_iteration }) => job_iteration !== null);
@@ -177,7 +185,7 @@ export class Run {
     return untilStored({ store: this.#store, clock: this.clock, signal: this.signal }, isMet, ms);
   }
 
-  /** Begins a step in which the parts for these volumes report their bytes. */
+  /** Begins a step whose progress is the sum of the bytes that the runs from `forVolume` report. */
   beginParts(step: string, volumes: readonly Volume[]): void {
     this.report({ step });
     this.#parts = new ProgressSum(volumes.map(({ id }) => id));
@@ -187,7 +195,10 @@ export class Run {
     this.report(this.#parts.amount);
   }
 
-  /** For work on one of several volumes. It changes only that record, and its bytes add to those of the present step. */
+  /**
+   * Returns a run for one of several volumes. It changes only that record, and its bytes add to those of the current
+   * step.
+   */
   partFor(volume: Volume): VolumeRun {
     const { view, clock, signal, mark } = this;
     return {
@@ -223,7 +234,10 @@ export class Run {
     }));
   }
 
-  /** Tasks of a node that is down report no end. */
+  /**
+   * Returns the tasks that a hold must wait for. Tasks on a down node are left out, since they never report that they
+   * have stopped.
+   */
   #users(volumes: readonly Volume[]): Task[] {
     return volumes
       .flatMap((volume) => tasksOn(this.view, volume).filter((task) => !staysDuringHold(task, volume)))
@@ -239,7 +253,7 @@ export class Run {
   }
 }
 
-/** Returns a listener that shows a call's progress as that of the run. */
+/** Returns a listener that reports a node call's progress as the progress of the run. */
 export const progressOf =
   (run: VolumeRun) =>
   ({ bytes, totalBytes }: CallProgress): void =>

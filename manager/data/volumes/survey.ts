@@ -1,4 +1,8 @@
-/** How the answers of all nodes decide which copy of a volume is the true one. Pure. */
+/**
+ * Evaluates a "survey", in which nodes report whether they have a volume, to decide which copy is the true
+ * (authoritative) one. Other copies with data become "split" (diverged). A "recovery" is the restore of the managers
+ * from a backup. Pure.
+ */
 import { onLossOf } from '../../../model/volume/binding.js';
 import type { VolumeFinding } from '../../../model/volume/calls/survey.js';
 import { isFollowed, split, withTrueCopy } from '../../../model/volume/copies.js';
@@ -10,7 +14,9 @@ import { isUnclaimed, suits, withAnswer, type Answer } from './answer.js';
 export const canBeAsked = ({ status, description }: Node): boolean =>
   status.state === 'ready' && description?.tunnels === true;
 
-/** Returns the nodes to ask. All of them, if another one may have data that the store does not know. */
+/**
+ * Returns the nodes to ask: those with a known copy, or all nodes if one may have data that the store does not know.
+ */
 export function nodesToAsk(view: StoreView, volume: Volume): string[] {
   const isOpen = volume.survey === 'after_recovery' || (volume.survey === 'due' && volume.services.length > 0);
   const known = [volume.node_id, ...volume.copies.map(({ node_id }) => node_id)];
@@ -21,16 +27,16 @@ export function nodesToAsk(view: StoreView, volume: Volume): string[] {
 
 export interface Round {
   answers: readonly Answer[];
-  /** RFC 3339. */
+  /** An RFC 3339 time. */
   now: string;
-  /** Whether nodes have had the time to find the manager after a recovery. */
+  /** Whether nodes have had enough time to reconnect to the manager after a recovery. */
   isLate: boolean;
 }
 
-/** Returns the record after a survey. That is still open if the record has `awaited_nodes`. */
+/** Returns the record after a round of the survey. The survey is still open if the record has `awaited_nodes`. */
 export function surveyed(view: StoreView, stored: Volume, round: Round): Volume {
   const { answers, now } = round;
-  // It has never had data. Only the result of a restore or a test has kept its record.
+  // The volume has never had data. Its record was only kept for the result of a restore or a test.
   if (stored.generation === 0 && !stored.in_use && stored.survey === 'done') return { ...stored, history: [] };
   const volume = answers.reduce((each, answer) => withAnswer(view, each, answer, now), stored);
   const recoveredAt = view.cluster()?.recovered_at ?? '';
@@ -54,29 +60,29 @@ export function surveyed(view: StoreView, stored: Volume, round: Round): Volume 
   }
   const hasAnswered = answers.some(({ nodeId }) => nodeId === volume.node_id) || !view.nodes.get(volume.node_id);
   if (stored.survey !== 'after_recovery' || !hasAnswered) return done;
-  // A copy loses its mark when it is replaced. Of those that have one, the true one has the highest epoch, or has
-  // changed last.
+  // A copy loses its mark (an id stored beside its files) when it is replaced. Among the marked copies, the true one
+  // has the highest epoch, or else has changed last.
   const ownTime = (volume.missing === 'present' ? findingOn(volume.node_id)?.modified : undefined) ?? -1;
   const isLater = ({ mark, modified }: Rival): boolean =>
     (mark !== '' || volume.mark === '') && (epochOf(mark) - epochOf(volume.mark) || modified - ownTime) > 0;
   return withNewest(done, rivals.filter(isLater), now);
 }
 
-/** Whether a survey since this time has found the copy, or has found that it was used. */
+/** Whether a survey since `time` has discovered the copy, or has found that it was written to. */
 const isNews = ({ state, cause, name, since }: VolumeCopy, time: string): boolean =>
   state === 'split' && (cause === 'found' || cause === 'written') && name === '' && since >= time;
 
 /**
- * A store from a backup lacks later moves and restores, and later volumes. Any node may have the data then, so the survey
- * waits for each, however long it is down.
+ * Returns the nodes whose answers are still needed. A store that was restored from a backup lacks later moves, restores
+ * and volumes. Any node may then have the data, so the survey waits for each, however long it is down.
  */
 function awaitedNodes(view: StoreView, volume: Volume, news: readonly VolumeCopy[], round: Round): string[] {
   const isStrict = isFollowed(volume) && onLossOf(volume, view.cluster()) !== 'empty';
-  // The node surveyor takes a node off the cluster's list, but leaves a record that waits to this survey.
+  // The node surveyor removes a node from the cluster's list, but leaves waiting records to this survey.
   const listed = [...(view.cluster()?.unsurveyed_nodes ?? []), ...volume.awaited_nodes];
   const unsurveyed = [...listed, ...news.map(({ node_id }) => node_id)];
   const isNeeded = ({ id, status, description }: Node): boolean => {
-    if (description?.tunnels === false && status.state === 'ready') return false; // it is too old to answer
+    if (description?.tunnels === false && status.state === 'ready') return false; // too old to answer
     if (volume.survey !== 'after_recovery') return isStrict && volume.node_id === '' && unsurveyed.includes(id);
     return isStrict || (status.state !== 'down' && !round.isLate);
   };
@@ -87,7 +93,7 @@ function awaitedNodes(view: StoreView, volume: Volume, news: readonly VolumeCopy
 
 type Rival = VolumeFinding & { nodeId: string };
 
-/** Makes the copy that has changed last the true one. That is a guess, so the others stay split. */
+/** Makes the copy that has changed last the true copy. That is a guess, so the others stay split. */
 function withNewest(volume: Volume, rivals: readonly Rival[], now: string): Volume {
   const [newest] = rivals.toSorted((a, b) => epochOf(b.mark) - epochOf(a.mark) || b.modified - a.modified);
   const leaves = split(epochOf(newest?.mark) > epochOf(volume.mark) ? 'failed_over' : 'guessed');

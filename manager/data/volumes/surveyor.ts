@@ -1,11 +1,11 @@
 /**
- * The volume surveyor: asks the nodes what they have under a volume's name, before tasks use it. So the store learns
- * volumes that are older than its record, or that somebody has created or removed by hand.
+ * The volume surveyor: asks the nodes what they have under a volume's name (a "survey") before tasks use it. So the
+ * store learns about volumes that are older than their record, or that somebody has created or removed by hand.
  *
  * - Owns: `survey`, `awaited_nodes` and `has_driver` of a volume.
- * - Watches: volumes; nodes that go, come or are removed.
- * - Writes: these fields; what the answers show of its copies; the true copy of a record that has none, or after a
- *   recovery.
+ * - Watches: volumes; nodes that go down, come back or are removed.
+ * - Writes: these fields; what the answers show about the volume's copies; the true (authoritative) copy of a record
+ *   that has none, or after the managers were restored from a backup (a "recovery").
  * - Never: changes a node's volumes; lets a task wait for a node without saying so in the record.
  */
 import { rfc3339, type Millis } from '../../../lib/clock.js';
@@ -24,20 +24,23 @@ import { isAsAsked, namesOn, type Answer } from './answer.js';
 import type { AskNode } from './ask-node.js';
 import { canBeAsked, nodesToAsk, surveyed } from './survey.js';
 
-/** Each key stands for all its volumes, so that a node is asked once for a whole stack. */
+/**
+ * The loop has only two keys. Each stands for all volumes in that state, so that a node is asked once for a whole
+ * stack.
+ */
 const DUE = 'due';
 const UNUSED = 'unused';
 const ASK_AGAIN_MS = 2000;
 
 export interface SurveyorOptions extends LoopOptions {
   ask: AskNode;
-  /** Called with a node whose answer a survey has done without. */
+  /** Called for each node whose answer a completed survey did not wait for. */
   onSkipped: (nodeId: string) => void;
 }
 
 export class VolumeSurveyor extends KeyedLoop<SurveyorOptions> {
   readonly name = 'volume-surveyor';
-  /** When this leader first found a recovery, by the monotonic clock. */
+  /** When this leader first noticed a recovery, by the monotonic clock. */
   #recoveredAt: Millis | undefined;
 
   override stop(): Promise<void> {
@@ -51,7 +54,7 @@ export class VolumeSurveyor extends KeyedLoop<SurveyorOptions> {
     if (volumes.length === 0) return;
     if (volumes.some(({ survey }) => survey === 'after_recovery')) this.#recoveredAt ??= clock.monotonic();
     const answersFor = await this.jobs.run((signal) => this.#ask(volumes, signal));
-    // Each has its own transaction, because what one record takes is no candidate for the next.
+    // Each volume gets its own transaction, because a copy that one record claims is not a candidate for the next.
     for (const asked of volumes) {
       const answers = answersFor(asked);
       await store.update((view) => {
@@ -86,12 +89,12 @@ export class VolumeSurveyor extends KeyedLoop<SurveyorOptions> {
     else if (key === UNUSED) this.enqueueAfter(UNUSED, limits.volume_recheck_ms);
   }
 
-  /** For how much longer nodes may take to find the manager after a recovery. */
+  /** How much longer nodes may take to reconnect to the manager after a recovery. */
   get #patience(): Millis {
     return (this.#recoveredAt ?? -Infinity) + limits.volume_recovery_ms - this.options.clock.monotonic();
   }
 
-  /** Returns a function that gives the answers of the nodes which were asked for a volume. */
+  /** Queries the nodes, and returns a function that gives the answers that concern one volume. */
   async #ask(volumes: readonly Volume[], signal: AbortSignal): Promise<(volume: Volume) => Answer[]> {
     const { store, log, ask } = this.options;
     const nodes = new Map(volumes.map((volume) => [volume, nodesToAsk(store.view, volume)]));

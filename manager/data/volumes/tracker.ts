@@ -2,9 +2,10 @@
  * The volume tracker: gives each local volume that a task mounts a record.
  *
  * - Owns: which records exist, and their `services`, `spread_services`, `bypassed`, `in_use`, `has_data` and `policy`.
- * - Watches: tasks and services with local volumes; volumes; nodes that go, come or are removed; the feature level.
+ * - Watches: tasks and services with local volumes; volumes; nodes that go down, come back or are removed; the feature
+ *   level.
  * - Writes: volumes.
- * - Never: changes which copy is the true one for a bound service.
+ * - Never: changes which copy is authoritative for a service that is bound to a record.
  */
 import { rfc3339 } from '../../../lib/clock.js';
 import { tracksVolumes } from '../../../model/volume/binding.js';
@@ -15,7 +16,7 @@ import { trackVolume } from '../../rules/volumes/records.js';
 import { fitTransaction } from '../../store/transaction.js';
 import type { Watches } from '../../store/watches.js';
 
-/** Its keys are names of volumes. */
+/** The loop's keys are volume names. */
 export class VolumeTracker extends KeyedLoop {
   readonly name = 'volume-tracker';
   protected override readonly concurrency = CONCURRENT_KEYS;
@@ -47,7 +48,7 @@ export class VolumeTracker extends KeyedLoop {
   #enqueueFor(task: Task): void {
     for (const name of volumeNamesOf(task)) this.enqueue(name);
   }
-  /** A service may have no task, as one that is scaled to 0. */
+  /** Also enqueues the records that name the service, since it may have no task, for example if it is scaled to 0. */
   #enqueueService({ id, spec, spec_version }: Service, old: Service | undefined): void {
     const hasMounts = [spec, old?.spec].some((each) => each?.task_template.container_spec.mounts.length);
     if (!hasMounts || old?.spec_version.index === spec_version.index) return;

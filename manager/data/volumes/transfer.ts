@@ -1,4 +1,7 @@
-/** Copies one volume to another node in passes (model/volume/calls/transfer.ts). The data goes through this manager. */
+/**
+ * Copies one volume to a staging volume on another node, in passes (model/volume/calls/transfer.ts). The data streams
+ * through this manager.
+ */
 import { once } from 'node:events';
 import { PassThrough } from 'node:stream';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
@@ -54,7 +57,8 @@ export class VolumeTransfer {
   async copy(last: boolean, onBytes: (count: number) => void): Promise<void> {
     const over = new AbortController();
     const signal = AbortSignal.any([this.#run.signal, over.signal]);
-    // Pieces that wait, or that are joined, outlive a minor collection, and then take memory until a major one.
+    // No buffering: chunks that wait or are concatenated survive a minor garbage collection, and then take up memory
+    // until a major one.
     const upload = new PassThrough({ objectMode: true, highWaterMark: 1 });
     const download = async (piece: Buffer): Promise<void> => {
       noteSpent(piece);
@@ -64,7 +68,7 @@ export class VolumeTransfer {
     const request = { ...this.#names, root: this.#root };
     try {
       const [sent, received] = await Promise.all([
-        // Only a download that is whole may end the upload.
+        // Only a complete download may end the upload.
         this.#call(this.volume.node_id, 'transfer-send', request, { signal, download }).then((result) => {
           upload.end();
           return result;
@@ -77,7 +81,7 @@ export class VolumeTransfer {
         ),
       ]);
       if (last && sent.digest !== received.digest) throw swarmError('MOVE_DIFFERS', { name: this.volume.name });
-      // Such labels would tell the new node that the volume is one of its own marks.
+      // Reserved labels would make the new node treat the volume as one of the swarm's internal volumes.
       this.#labels = Object.fromEntries(Object.entries(sent.labels).filter(([key]) => !key.startsWith(OWN_LABELS)));
       this.#seed = sent.seed;
     } finally {
@@ -86,7 +90,10 @@ export class VolumeTransfer {
     }
   }
 
-  /** Returns the name under which the new node has set aside what it had, or "", and the mark that it has kept. */
+  /**
+   * Puts the staging volume in place. Returns the name under which the new node has set aside its existing volume (or
+   * ""), and the mark (the id beside the files) that it has stored.
+   */
   async adopt(mark: string): Promise<Adopted> {
     const request = { ...this.#names, labels: this.#labels, mark, ...(this.#seed && { seed: this.#seed }) };
     const result = await this.#call(this.#to, 'staging-adopt', request);
@@ -111,7 +118,7 @@ export class VolumeTransfer {
   }
 }
 
-/** Codes whose messages name the node, or do not concern it. */
+/** Error codes whose messages already name the node, or do not concern it. */
 const CLEAR = new Set([
   'NODE_AWAY',
   'NODE_TOO_OLD',

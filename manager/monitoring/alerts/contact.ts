@@ -1,10 +1,13 @@
 /**
- * Knows when this manager last had a leader, also across its restarts. It runs on every manager.
+ * Records when this manager last had a leader, also across its restarts, so that a new leader can report how long the
+ * cluster had none. Runs on every manager.
  *
- * Owns: one record in a database of its own. Never: writes to raft; stops the manager.
+ * Owns: one record in a database of its own.
+ * Never: writes to raft; stops the manager.
  *
- * A manager that was away while the others had a leader lacks the write that calls it unreachable, and so cannot be
- * elected before it has had a leader again. So the new leader's own time without a leader is that of the swarm.
+ * A manager that was down while the others had a leader lacks the write that marks it unreachable, and so cannot be
+ * elected before it has followed a leader again. So the new leader's own time without a leader equals that of the whole
+ * cluster.
  */
 import { parseTime, rfc3339, type Cancel, type Clock, type Millis } from '../../../lib/clock.js';
 import { hasCode } from '../../../lib/errors.js';
@@ -30,7 +33,10 @@ export interface Gap {
 export class Contact {
   readonly #options: ContactOptions;
   readonly #db: HistoryDb;
-  /** When the last leader was lost, in monotonic time: the clock may be set meanwhile. Undefined: before the start. */
+  /**
+   * When the last leader was lost, in monotonic time, since the clock may be set meanwhile. Undefined if that was
+   * before this process started.
+   */
   #lostAt: Millis | undefined;
   #hasLeader = false;
   #beforeStart: Promise<Millis | undefined> = Promise.resolve(undefined);
@@ -38,7 +44,7 @@ export class Contact {
   #unwatch: Cancel | undefined;
   #cancelNote: Cancel | undefined;
 
-  /** Create it before the manager's keys can change. */
+  /** Must be created before the manager's keys can change. */
   constructor(options: ContactOptions) {
     this.#options = options;
     this.#db = options.openDb(() => undefined);
@@ -55,7 +61,10 @@ export class Contact {
     await this.#db.close();
   }
 
-  /** The time without a leader that this manager's lead has ended, until `forget` is called. */
+  /**
+   * Returns the period without a leader that ended when this manager became the leader, until `clearLeaderlessPeriod`
+   * is called.
+   */
   async gap(): Promise<Gap | undefined> {
     return this.#gap;
   }
@@ -71,7 +80,7 @@ export class Contact {
     this.#hasLeader = leader !== undefined;
     if (leader === undefined) {
       this.#cancelNote?.();
-      // A lead that has ended before it could record the gap does not end it.
+      // If this manager stops leading before the period was recorded, the period continues.
       if (!hadLeader || this.#gap) return;
       this.#lostAt = clock.monotonic();
       this.#note();
@@ -92,7 +101,7 @@ export class Contact {
     if (this.#hasLeader) this.#cancelNote = clock.after(NOTE_EVERY, () => this.#note());
   }
 
-  /** The database has logged why it cannot be used. */
+  /** The database has already logged why it cannot be used. */
   readonly #ignore = (error: unknown): undefined => {
     if (!hasCode(error, 'HISTORY_UNAVAILABLE')) this.#options.onFatal(error);
     return undefined;

@@ -1,11 +1,14 @@
 /**
- * Looks for problems every few seconds, and keeps the incidents.
+ * The leader's loop that checks for problems every few seconds, and maintains the incidents. An incident groups the
+ * lasting problems of one cause; a notice is a stored message for the alert channels.
  *
- * Owns: incidents; the end of silences that have expired. Watches: the cluster's level and its alert delay.
- * Writes: incidents, and a notice for each message. Never: sends anything; writes while nothing changes.
+ * Owns: incidents; the removal of expired silences.
+ * Watches: the cluster's feature level and its alert delay.
+ * Writes: incidents, and a notice for each message.
+ * Never: sends anything; writes while nothing changes.
  *
- * It looks by the clock, and not after each change: most rules depend on the time, and a storm of changes must not
- * make it work more.
+ * It runs on a timer, not after each change: most rules depend on the time, and a storm of changes must not add to its
+ * work.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { SwarmError } from '../../../lib/errors.js';
@@ -53,7 +56,7 @@ export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<Facts, 'measured'
     const times = timesOf(store.view.cluster());
     const { settle, delay } = times;
     const early = this.#leadsSince + settle - clock.monotonic();
-    // Until then, it only looks for the ends of open incidents.
+    // Until a new leader has settled, it only checks whether open incidents have ended.
     if (early > 0 && store.view.incidents.size === 0) return this.enqueueAfter(KEY, early);
     seen.countFrom(this.#leadsSince + settle);
     this.enqueueAfter(KEY, Math.min(Math.max(delay / LOOKS_PER_DELAY, PAUSE.least), PAUSE.most));
@@ -67,14 +70,14 @@ export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<Facts, 'measured'
       await store.update((view) => this.#decide(traced, { ...facts, view }));
     } catch (error) {
       if (error instanceof SwarmError && isTransient(error)) throw error;
-      // A rule that stumbles over a stored object would stop each leader in turn. No alert is worth that.
+      // A rule that throws on a stored object would otherwise crash each leader in turn. No alert is worth that.
       this.options.log.error({ loop: this.name, err: error }, 'could not look for problems');
     }
   }
 
   *#look(facts: Facts): Steps<Traced[]> {
     const found = yield* survey(facts);
-    // A service is not well again before its new tasks run.
+    // A service has not recovered until its new tasks run.
     const starting = [...found.services.values()]
       .filter(({ slots }) => slots.some(({ state }) => state === 'starting'))
       .map(({ service: { id } }) => keyOf({ kind: 'service', id }, 'tasks'));

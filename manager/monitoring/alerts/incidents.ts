@@ -1,4 +1,8 @@
-/** Decides which incidents begin, change and end, and who is told. Pure. */
+/**
+ * Decides which incidents open, change and resolve, and which alert channels are notified. An incident groups the
+ * lasting problems of one cause. A notice is a stored message for the channels: "firing", or the all-clear, "resolved".
+ * Pure.
+ */
 import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { cut } from '../../../lib/cut.js';
 import { limits } from '../../../lib/limits.js';
@@ -28,7 +32,7 @@ export interface Occasion extends Facts {
   newId: () => string;
 }
 
-/** Returns one transaction. A message is in the same one as the change of its incident. */
+/** Returns the changes for one transaction. A notice is in the same transaction as the change of its incident. */
 export function decide(troubles: readonly Trouble[], occasion: Occasion): StoreChange[] {
   const { view, now } = occasion;
   const steps: StoreChange[][] = [];
@@ -66,7 +70,7 @@ function stepOf({ incident: old, problems: all }: Trouble, occasion: Occasion): 
   const silences = activeSilences(occasion);
   const isHeard = (problem: Traced): boolean => !isSilenced(problem, silences, occasion);
   const loud = due.filter(isHeard);
-  // Somebody who has put off a warning must learn that it has become an outage.
+  // Somebody who has ignored a warning must learn that it has become critical.
   const isWorse = old?.severity === 'warning' && loud.some(({ rule }) => rule.severity === 'critical');
   const told = old?.channel_ids ?? [];
   const untold = channelsFor(loud, occasion).filter((id) => isWorse || !told.includes(id));
@@ -81,7 +85,8 @@ function stepOf({ incident: old, problems: all }: Trouble, occasion: Occasion): 
   const changed = makeIncident({
     ...(old ?? { id: occasion.newId() }),
     ...(story && described(story, old, occasion)),
-    // Later problems add no cause. Otherwise an incident that lasts would hide all that happens to their services.
+    // Later problems add no cause. Otherwise a long-lasting incident would hide everything else that happens to their
+    // services.
     causes: old?.causes ?? union(problems.map(({ cause }) => cause)),
     problems: keys,
     channel_ids: union(told, untold),
@@ -107,9 +112,12 @@ function described(story: Story, old: Incident | undefined, facts: Facts): Parti
   };
 }
 
-/** Returns when the problems of the title have ended, or "". It is stored, since the all-clear may be another leader's. */
+/**
+ * Returns when the problems in the incident's title ended, or "" if they have not. The time is stored, since another
+ * leader may send the all-clear.
+ */
 function untilOf(incident: Incident, problems: readonly Problem[], { seen, now }: Occasion): string {
-  // An older leader has stored no title's keys.
+  // A leader of an older version does not store `titled`, the keys of the problems in the title.
   const keys = incident.titled.length > 0 ? incident.titled : incident.problems;
   const present = problems.filter(({ key }) => keys.includes(key));
   if (present.length === 0) return incident.until || (keys.some((key) => seen.isUnsettled(key)) ? '' : rfc3339(now));
@@ -152,7 +160,10 @@ function waitOf(problem: Problem, facts: Facts): Millis {
   return asked.length > 0 ? Math.min(...asked) : usual;
 }
 
-/** A label that names no working channel must not swallow a message. */
+/**
+ * Returns the ids of the channels that the services' labels name. Falls back to all channels, so that a label that
+ * names no working channel cannot swallow a message.
+ */
 function channelsFor(problems: readonly Problem[], occasion: Occasion): string[] {
   const channels = [...occasion.view.alertChannels.values()].filter(takesMessages);
   const orAll = (ids: string[]): string[] => (ids.length > 0 ? ids : channels.map(({ id }) => id));

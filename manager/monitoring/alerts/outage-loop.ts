@@ -1,7 +1,8 @@
 /**
- * Records the time without a leader that this leader has ended, and tells it once.
+ * After an election, records how long the cluster had no leader, and notifies the alert channels once.
  *
- * Owns: `Cluster.last_outage`. Watches: the all-clears of managers that have reported the outage while it lasted.
+ * Owns: `Cluster.last_outage`.
+ * Watches: the all-clear notices of managers that reported the outage while it lasted.
  * Writes: the cluster, and a notice for the channels that got no such report.
  */
 import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
@@ -24,14 +25,19 @@ import { takesMessages } from '../channels/queue.js';
 import { NOTE_EVERY, type Contact, type Gap } from './contact.js';
 
 const KEY = 'cluster';
-/** Longer than an election, and than a restart of the only manager, even if that has crashed just before a note. */
+/**
+ * Longer than an election, and than a restart of the only manager, even if that manager crashed just before it would
+ * have saved its last contact with a leader.
+ */
 const OUTAGE_MIN: Millis = 20_000;
 /** Time for the other managers to store their all-clears. */
 const TELL_AFTER: Millis = 20_000;
 
 export class OutageLoop extends KeyedLoop<LoopOptions & { contact: Pick<Contact, 'gap' | 'forget'> }> {
   readonly name = 'outages';
-  /** When each channel last got such an all-clear. A notice is removed as soon as it is delivered. */
+  /**
+   * When each channel last got the all-clear of a `no_leader` alert. A notice is removed as soon as it is delivered.
+   */
   readonly #cleared = new Map<string, string>();
   #leadsSince: Millis = 0;
 
@@ -73,7 +79,10 @@ export class OutageLoop extends KeyedLoop<LoopOptions & { contact: Pick<Contact,
   }
 }
 
-/** An outage that follows one that is not told yet shares its message. That of a planned reboot needs none. */
+/**
+ * An outage that closely follows one that is not reported yet is merged with it. The outage of a planned reboot is not
+ * reported.
+ */
 function recording(view: StoreView, gap: Gap): StoreChange[] {
   const last = view.cluster()?.last_outage;
   if (clusterLevel(view) < OUTAGES_LEVEL || last?.to === rfc3339(gap.to)) return [];
@@ -82,7 +91,10 @@ function recording(view: StoreView, gap: Gap): StoreChange[] {
   return storing(view, { from: isSame ? last.from : lastSignOfLife(view, gap), to: rfc3339(gap.to), is_told });
 }
 
-/** The timeline must not show a change in the outage that was made just after the last note. */
+/**
+ * Returns the start of the outage. The last contact is only saved periodically, so the start is moved past any change
+ * made just after it: the timeline must not show a change during the outage.
+ */
 function lastSignOfLife({ nodes, services, tasks }: StoreView, { from }: Gap): string {
   const nextNote = rfc3339(from + NOTE_EVERY);
   let last = rfc3339(from);

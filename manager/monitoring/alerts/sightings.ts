@@ -1,13 +1,13 @@
 /**
- * For how long this leader has seen each problem, and for how long it has not. Spans are monotonic. A new leader begins
- * again, which delays a message and never adds one.
+ * Tracks for how long this leader has seen each problem, and for how long a problem has been gone. Durations use the
+ * monotonic clock. A new leader starts over, which can delay an alert but never adds one.
  */
 import type { Millis } from '../../../lib/clock.js';
 import type { Problem } from '../../../model/health/problem.js';
 
 type Named = Pick<Problem, 'key' | 'rule'>;
 
-/** The time that a service gets to recover from an external cause, before its last change is suspected. */
+/** The time that a service gets to recover from an external cause, before its last change is blamed. */
 const AFTERMATH: Millis = 2 * 60_000;
 
 const nameOf = ({ key, rule }: Named): string => `${key}/${rule.code}`;
@@ -24,12 +24,15 @@ export class Sightings {
     this.note(0, [], [], new Set());
     this.#explainedAt.clear();
   }
-  /** No span begins before this time, so spans are negative until then. */
+  /** No duration is counted from before `time`, so durations are negative until then. */
   countFrom(time: Millis): void {
     this.#countsFrom = time;
   }
 
-  /** `kept`: the keys of the problems in open incidents. `unsettled`: those that are gone, but not over. */
+  /**
+   * Records the problems of one check. `incidentKeys`: the keys of the problems in open incidents. `unsettled`: the
+   * keys of problems that are not found now, but whose service has not recovered yet.
+   */
   note(now: Millis, problems: readonly Problem[], kept: readonly string[], unsettled: ReadonlySet<string>): void {
     this.#now = now;
     this.#unsettled = unsettled;
@@ -44,12 +47,12 @@ export class Sightings {
       ...problems.map(({ key }) => [key, now] as const),
     ]);
   }
-  /** Call it after `note`. */
+  /** Records the changes of services whose problems have an external cause. Must be called after `record`. */
   noteExplained(changes: readonly string[]): void {
     for (const change of changes) this.#explainedAt.set(change, this.#now);
     for (const [change, at] of this.#explainedAt) if (this.#now - at > AFTERMATH) this.#explainedAt.delete(change);
   }
-  /** Without a break. */
+  /** Returns for how long the problem has been seen without a break. */
   presentFor(problem: Problem): Millis {
     return this.#spanFrom(this.#first.get(nameOf(problem))?.at);
   }
@@ -59,7 +62,10 @@ export class Sightings {
   isUnsettled(key: string): boolean {
     return this.#unsettled.has(key);
   }
-  /** See `Facts`. The stored objects do not tell since when a disk is full. */
+  /**
+   * Returns when the problem began, according to its first sighting. The store does not record when, for example, a
+   * disk became full.
+   */
   readonly sinceOf = (problem: Named): Millis | undefined => this.#first.get(nameOf(problem))?.since;
   readonly wasExplained = (change: string): boolean => this.#explainedAt.has(change);
 

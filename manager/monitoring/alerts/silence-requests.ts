@@ -1,4 +1,7 @@
-/** Serves the users' requests for silences. Each service, stack and node has at most one, and so has the cluster. */
+/**
+ * Handles the API requests for silences, which suppress alerts for some time. Each service, stack and node has at most
+ * one, and so has the cluster.
+ */
 import { nanosToMillis, rfc3339, type Clock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -47,7 +50,7 @@ export class SilenceApi {
     return this.#store.view.silences.get(silence.id) ?? silence;
   }
 
-  /** Its subject may be gone by now. */
+  /** Looks `ref` up among the silences, since the silenced object may be gone by now. */
   async end(ref: string, author = ''): Promise<Silence> {
     const ended = find('silence of', ref || idOf(CLUSTER), this.list());
     await this.#store.update(

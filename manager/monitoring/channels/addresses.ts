@@ -1,6 +1,6 @@
 /**
- * Finds the addresses of a receiver. Private ones are fine. Link-local ones are refused, because clouds serve the
- * credentials of a machine there.
+ * Resolves the host of an alert receiver, and guards against server-side request forgery. Private addresses are
+ * allowed. Link-local ones are refused, because clouds serve a machine's credentials there.
  */
 import type { LookupAddress } from 'node:dns';
 import { lookup } from 'node:dns/promises';
@@ -27,7 +27,7 @@ export async function checkedLookup(
 }
 
 export function isLinkLocal({ address, family }: LookupAddress): boolean {
-  const blocks = new BlockList(); // it also finds IPv4 addresses that are written as IPv6
+  const blocks = new BlockList(); // also matches IPv4-mapped IPv6 addresses
   blocks.addSubnet('169.254.0.0', 16, 'ipv4');
   blocks.addSubnet('fe80::', 10, 'ipv6');
   return blocks.check(address.replace(/%.*/, ''), family === 6 ? 'ipv6' : 'ipv4');

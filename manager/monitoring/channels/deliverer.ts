@@ -1,8 +1,10 @@
 /**
- * Sends the stored notices to their channels, and the pings and repeats.
+ * Sends the stored notices (alert messages) to their channels. Also sends the periodic messages that some kinds need:
+ * pings for a dead man's switch, and repeats of firing alerts.
  *
- * Owns: the status of channels, and notices once they are stored. Watches: notices, channels, the end of incidents.
- * Never: waits for a receiver inside the loop; records a message as sent before the receiver has taken it.
+ * Owns: the status of channels, and notices once they are stored.
+ * Watches: notices, channels, the end of incidents.
+ * Never: waits for a receiver inside the loop; records a message as sent before the receiver has accepted it.
  */
 import type { Millis } from '../../../lib/clock.js';
 import type { Note } from '../../../model/timeline/types.js';
@@ -30,7 +32,7 @@ interface ChannelState {
   unrecorded?: { outcome: Outcome; notice: Notice | undefined; now: Millis } | undefined;
 }
 
-/** The other keys are ids of channels. */
+/** The loop's key for dropping undeliverable notices. The other keys are ids of channels. */
 const SWEEP = 'sweep';
 
 export class Deliverer extends KeyedLoop<Options> {

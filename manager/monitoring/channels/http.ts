@@ -1,4 +1,4 @@
-/** The request of every kind of channel that uses HTTP, and the meaning of its answer. */
+/** Sends the request for every kind of alert channel that uses HTTP, and classifies the response. */
 import type { IncomingMessage } from 'node:http';
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -7,7 +7,7 @@ import type { Attempt, Outcome } from './types.js';
 export const HTTP = ['https:', 'http:'];
 
 interface Request {
-  /** Default: that of the channel. */
+  /** Default: the channel's URL. */
   url?: URL;
   /** JSON. Without it, the method is GET. */
   body?: string;
@@ -18,7 +18,7 @@ interface Request {
   unknown?: string;
 }
 
-/** Follows no redirect: it might lead to an address that was not checked. */
+/** Follows no redirect: a redirect might lead to an address that was not checked. */
 export async function request(attempt: Attempt, wanted: Request): Promise<Outcome> {
   const { url = attempt.url, body, gone = [], unknown } = wanted;
   const client = await (url.protocol === 'https:' ? import('node:https') : import('node:http'));

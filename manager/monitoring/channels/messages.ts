@@ -7,7 +7,7 @@ const swarmOf = (view: StoreView): string => view.cluster()?.id ?? '';
 
 export const messageOfNotice = (view: StoreView, notice: Notice): Message => ({ ...notice, swarm: swarmOf(view) });
 
-/** Also serves as a ping, whose receiver reads nothing. */
+/** Also serves as the ping to a dead man's switch, which ignores the content. */
 export const testMessage = (view: StoreView, id: string, now: Millis): Message => ({
   id,
   kind: 'test',

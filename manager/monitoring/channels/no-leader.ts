@@ -1,7 +1,7 @@
 /**
- * Tells the channels that there is no leader, which no leader can do. It runs on every manager, from that manager's own
- * copy of the channels. Managers take turns, and ask each other whom they have told. Those that cannot reach each other
- * both send: a duplicate is better than a loss.
+ * Alerts the channels that the cluster has no leader, which the leader's loops cannot do. Runs on every manager, with
+ * the channels in its local store. Managers take turns, and ask each other which channels they have notified. Managers
+ * that cannot reach each other both send: a duplicate is better than a lost alert.
  */
 import { once } from 'node:events';
 import { rfc3339, sleep, type Cancel, type Millis } from '../../../lib/clock.js';
@@ -23,7 +23,10 @@ import { takesMessages } from './queue.js';
 import type { Send } from './types.js';
 
 const WAIT_MS = 60_000;
-/** As long as one attempt may take, so that the manager before has finished its first. */
+/**
+ * The delay between managers. It is as long as one attempt may take, so that the previous manager has finished its
+ * first.
+ */
 const TURN_MS = 15_000;
 const STORE_AGAIN_MS = 5_000;
 
@@ -34,7 +37,7 @@ export interface NoLeaderOptions extends LoopOptions {
     /** Calls `listener` at once too. */
     onLeader(listener: (leader: string | undefined) => void): Cancel;
   };
-  /** Asks another manager. Returns undefined if it does not answer. */
+  /** Asks another manager for its view of the outage. Returns undefined if it does not answer. */
   ask: (nodeId: string) => Promise<GetOutageResponse | undefined>;
 }
 
@@ -74,7 +77,7 @@ export class NoLeaderAlert {
     this.#outage?.over.abort();
   }
 
-  /** The answer to other managers. */
+  /** The response to other managers' `GetOutage` calls. */
   get state(): GetOutageResponse {
     return { has_leader: !this.#outage, told_channel_ids: [...(this.#outage?.told ?? [])] };
   }
@@ -109,7 +112,7 @@ export class NoLeaderAlert {
       const isRepeat = told.has(id);
       const answers = isRepeat ? [] : await Promise.all(others.map(ask));
       pause = REGULAR_MS;
-      // A leader reports by itself that this manager is cut off.
+      // If another manager has a leader, that leader reports that this manager is cut off.
       if (over.signal.aborted || answers.some((each) => each?.has_leader)) continue;
       if (answers.some((each) => each?.told_channel_ids.includes(id)))
         return log.info({ channel: spec.name }, 'another manager has sent the alert that there is no leader');
@@ -145,11 +148,11 @@ export class NoLeaderAlert {
     return makeNotice({ ...about, id, incident_id: id, kind: 'firing', title: 'The swarm has no leader', text });
   }
 
-  /** The new leader delivers it like any other notice. */
+  /** The new leader delivers the all-clear like any other notice. */
   async #storeAllClear(notice: Notice, { since, told }: Outage): Promise<void> {
     const { store, clock } = this.#options;
     const minutes = Math.round((clock.now() - since) / 60_000);
-    // The new leader records the span, which may have begun before this manager was started.
+    // Waits for the new leader to record the outage, which may have begun before this manager was started.
     if (clusterLevel(store.view) >= OUTAGES_LEVEL) await this.#waits(STORE_AGAIN_MS, this.#stopping.signal);
     const outage = store.view.cluster()?.last_outage;
     const span =
@@ -165,7 +168,7 @@ export class NoLeaderAlert {
     for (let pause = 0; await this.#waits(pause, this.#stopping.signal); pause = STORE_AGAIN_MS) {
       try {
         return await store.update((view) => {
-          const stored = view.notices.get(object.id); // by a manager that has told other channels
+          const stored = view.notices.get(object.id); // another manager may have stored it
           if (!stored) return [{ action: 'create', kind: 'notice', object }];
           const channel_ids = [...new Set([...stored.channel_ids, ...told])];
           return [{ action: 'update', kind: 'notice', object: { ...stored, channel_ids } }];

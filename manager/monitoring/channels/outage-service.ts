@@ -1,4 +1,7 @@
-/** Both ends of the question that managers without a leader ask each other. */
+/**
+ * Server and client of `GetOutage`, with which managers without a leader ask each other which alert channels they have
+ * notified.
+ */
 import { SwarmError } from '../../../lib/errors.js';
 import type { OutagesHandlers } from '../../../proto/gen/swarm/v1/Outages.js';
 import { Outages } from '../../../proto/load.js';

@@ -5,10 +5,10 @@ import type { Random } from '../../../lib/random.js';
 import { KINDS } from './kinds/table.js';
 import type { ChannelSpec, Outcome } from './types.js';
 
-/** The interval of pings and repeats. */
+/** The interval of periodic messages: pings to a dead man's switch, and repeats of firing alerts. */
 export const REGULAR_MS = 60_000;
 
-/** The pauses between the attempts for one channel. */
+/** Computes the delay between attempts to send to one alert channel: its rate limit, and backoff after failures. */
 export class Pace {
   readonly #gap: Millis;
   readonly #backoff: Backoff;

@@ -1,4 +1,7 @@
-/** What waits for each channel, and what an attempt changes in the store. All of it is pure. */
+/**
+ * The queue of notices (stored alert messages) for each channel, and the store changes after an attempt to send one. A
+ * notice lists the channels that have yet to get it. Pure.
+ */
 import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { sameMessage } from '../../../proto/objects.js';
@@ -12,7 +15,10 @@ type Status = AlertChannel['status'];
 export const takesMessages = ({ spec, status }: AlertChannel): boolean =>
   !status.stopped && KINDS[spec.kind].regularly !== 'ping';
 
-/** Returns the oldest first. That is the order of the table: the clocks of two leaders may disagree. */
+/**
+ * Returns the oldest first. The order is that of the table, not of the timestamps, since the clocks of two leaders may
+ * disagree.
+ */
 export const queueOf = (view: StoreView, channelId: string): Notice[] =>
   [...view.notices.values()].filter(({ channel_ids }) => channel_ids.includes(channelId));
 
@@ -20,11 +26,11 @@ export function nextNotice(view: StoreView, channel: AlertChannel): Notice | und
   const { firing } = channel.status;
   const [notice] = queueOf(view, channel.id);
   if (!notice) {
-    // Its all-clear was silenced or given up.
+    // Resolves a firing alert whose incident is gone, and whose all-clear was silenced or dropped.
     const over = firing.find(({ incident_id }) => !view.incidents.get(incident_id)) as Notice | undefined;
     return over && { ...over, kind: 'resolved' };
   }
-  // A receiver of repeats knows an alert by these fields, so they stay as they were first sent.
+  // A receiver of repeats identifies an alert by these fields, so they stay as they were first sent.
   const { rule, severity, labels } = firing.find(({ incident_id }) => incident_id === notice.incident_id) ?? notice;
   return { ...notice, rule, severity, labels };
 }
@@ -62,7 +68,10 @@ export const withStatus = (channel: AlertChannel, status: Status): StoreChange[]
     ? []
     : [{ action: 'update', kind: 'alert_channel', object: { ...channel, status } }];
 
-/** Gives up what is too old or too much, and what waits for a channel that is removed or takes no messages. */
+/**
+ * Drops the notices that are too old or exceed the queue's limit, and those for a channel that is removed or accepts no
+ * notices.
+ */
 export function sweep(view: StoreView, now: Millis): StoreChange[] {
   const changes: StoreChange[] = [];
   const kept = new Map<string, Set<Notice>>();

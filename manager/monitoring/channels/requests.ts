@@ -28,7 +28,7 @@ interface Options {
   clock: Clock;
 }
 
-/** Serves the users' requests about channels for alerts. A URL is stored only after a message has reached it. */
+/** Handles the API requests for alert channels. A URL is stored only after a test message has reached it. */
 export class AlertChannelApi {
   readonly #options: Options;
 
@@ -52,7 +52,7 @@ export class AlertChannelApi {
     const made = given.kind === 'webhook' && given.signing_secret === '' ? newSigningSecret(random) : '';
     const spec = { ...given, signing_secret: given.signing_secret || made };
     const object = makeAlertChannel({ id: newId(random), spec, status: { delivered_at: rfc3339(clock.now()) } });
-    // These refusals come before the test, which people see.
+    // These checks come before the test message, since people see that message.
     checkAvailable(knownFeatures, store.view, 'Change', { alert_channel: object });
     checkRoom(store.view, spec);
     const outcome = await this.#sendTest(spec, signal);

@@ -4,7 +4,10 @@ import type { AlertChannel, Notice } from '../../../proto/types.js';
 
 export type ChannelSpec = AlertChannel['spec'];
 
-/** What is sent: a notice, a test or a ping. The text is complete without the title, which not every kind has. */
+/**
+ * What is sent to an alert channel: a notice, a test or a ping. The text is complete without the title, which not every
+ * kind has.
+ */
 export interface Message extends Pick<
   Notice,
   'id' | 'incident_id' | 'rule' | 'severity' | 'labels' | 'since' | 'title' | 'text'
@@ -14,18 +17,21 @@ export interface Message extends Pick<
   swarm: string;
 }
 
-/** `why` is made of our own words and of codes. Words of the receiver or of a library might contain the URL. */
+/**
+ * `why` contains only our own text and error codes. Text from the receiver or from a library might contain the URL,
+ * which is secret.
+ */
 export type Failure =
-  /** A later attempt may succeed. `after`: the pause that the receiver asks for. */
+  /** A later attempt may succeed. `after`: the delay that the receiver asks for. */
   | { result: 'failed'; why: string; after?: Millis }
   /** `refused`: this message would be refused again. `gone`: every message would. */
   | { result: 'refused' | 'gone'; why: string };
 export type Outcome = { result: 'sent' } | Failure;
 
-/** Makes one attempt, of limited time. It never rejects. */
+/** Makes one attempt, with a timeout. Never rejects. */
 export type Send = (channel: ChannelSpec, message: Message, signal: AbortSignal) => Promise<Outcome>;
 
-/** Everything that a kind needs for one attempt. */
+/** Everything that a driver needs for one attempt to send a message. */
 export interface Attempt {
   url: URL;
   channel: ChannelSpec;
@@ -35,17 +41,17 @@ export interface Attempt {
   connection: { lookup: LookupFunction; signal: AbortSignal; ca: string | undefined };
 }
 
-/** One kind of receiver. */
+/** Implements one kind of alert channel, such as Slack or e-mail. */
 export interface ChannelKind {
   /** Such as "https:". */
   protocols: readonly string[];
   /** Whether the URL shows that it is of this kind. */
   recognizes(url: URL): boolean;
-  /** Returns what the URL lacks, without quoting it. */
+  /** Returns what is wrong with the URL, without quoting it. */
   problem?(url: URL): string | undefined;
-  /** The least time between two messages, by the receiver's limits. */
+  /** The minimum time between two messages, by the receiver's rate limits. */
   gap: Millis;
-  /** What it is sent every minute: its open incidents again, or a ping in place of all messages. */
+  /** What the receiver is sent every minute: its open incidents again, or a ping in place of all messages. */
   regularly?: 'repeat' | 'ping';
   /** May reject with an error of the connection. */
   send(attempt: Attempt): Promise<Outcome>;

@@ -10,8 +10,8 @@ const NAMES = Object.keys(KINDS) as Kind[];
 const refusal = (why: string): Error => swarmError('CHANNEL_URL_INVALID', { why });
 
 /**
- * Reads the URL that a user gives, and finds its kind: `named`, or that in a prefix such as "ntfy+https://", or the one
- * that recognizes the URL. Throws CHANNEL_URL_INVALID and INVALID_FIELD.
+ * Parses the URL of an alert channel, and finds its kind: from `kindFlag`, from a prefix such as "ntfy+https://", or
+ * from the URL itself. Throws CHANNEL_URL_INVALID and INVALID_FIELD.
  */
 export function parseChannelUrl(given: string, named: string): Pick<ChannelSpec, 'kind' | 'url'> {
   if (Buffer.byteLength(given) > limits.channel_url_bytes_max)

@@ -1,8 +1,9 @@
 /**
- * Merges the log lines of a stack, a service or one task, for each reader.
+ * Merges the log lines of a stack, a service or one task, for each reader (a client of `swarm logs`).
  *
- * Owns: the open log streams of its readers. Watches: the services or the task that a reader follows. Never: keeps lines,
- * or reads faster than its reader.
+ * Owns: the open log streams of its readers.
+ * Watches: the services or the task that a reader follows.
+ * Never: stores lines, or reads faster than its reader.
  */
 import { sleep, type Millis } from '../../../lib/clock.js';
 import { hasCode, messageOf } from '../../../lib/errors.js';
@@ -46,7 +47,10 @@ export class MergedLogs {
     );
   }
 
-  /** Searches the lines that the nodes keep. Throws as `searchOf` and `Searching` say, and CANCELLED. */
+  /**
+   * Searches the lines that the nodes keep. Throws the errors of `parseSearchRequest` and `LogSearchRun`, and
+   * CANCELLED.
+   */
   search(
     request: SearchLogsRequest,
     sink: Sink<SearchLogsResponse>,
@@ -94,7 +98,7 @@ class Reading {
     });
     signal.addEventListener('abort', () => this.#end(), { once: true });
     const unwatch = this.#source.store.watch((commit) => {
-      // `tail` applies to the past: of a task that starts later, the reader gets all lines.
+      // `tail` only applies to existing lines: the reader gets all lines of a task that starts later.
       if (options.follow && concerns(commit, selector, this.#source.store.view)) this.#look({ ...options, tail: -1 });
     });
     this.#look(options);
@@ -105,7 +109,7 @@ class Reading {
     }
   }
 
-  /** Starts to read the tasks that are new. */
+  /** Starts to read the selected tasks that are not being read yet. */
   #look(options: LogOptions): void {
     const { view } = this.#source.store;
     for (const task of tasksOf(view, this.#wanted.selector)) {
@@ -140,7 +144,7 @@ class Reading {
     await this.#readToEnd(task, options).finally(release);
   }
 
-  /** With follow, it waits for a node that is away and continues after the last line. */
+  /** With follow, waits for a node that is unreachable, and then continues after the last line. */
   async #readToEnd(task: Task, options: LogOptions): Promise<void> {
     const { signal } = this.#wanted;
     const { store, clock } = this.#source;
@@ -159,7 +163,7 @@ class Reading {
           return await this.#refuse({ notice: `${taskName(task)}: ${messageOf(error)}`, is_removed });
         const rest = options.follow ? 'its lines follow when it is back' : 'lines may be missing';
         const isNews = !this.#away.has(node);
-        this.#away.add(node); // before the wait, since its other tasks fail in the same turn
+        this.#away.add(node); // before the await: the node's other tasks fail in the same tick
         if (isNews) await this.#wanted.put({ notice: `${messageOf(error)}; ${rest}` });
       }
       if (!options.follow) return;

@@ -1,4 +1,4 @@
-/** Checks what an agent may publish of its tasks' lines. Pure. */
+/** Validates the log lines that an agent of an earlier version sends with `PublishLogs`. Pure. */
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { anything, fields, id, list, oneOf, plainText, rule, shown, type Check } from '../../../proto/check.js';

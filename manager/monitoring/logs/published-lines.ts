@@ -1,6 +1,6 @@
 /**
- * Log lines from agents of earlier versions, which open no connections for managers. The leader requests the lines over
- * the agent's session, and the agent calls `PublishLogs`. For nodes whose description has `tunnels`, task-lines.ts
+ * Reads log lines from agents of earlier versions, which open no tunnels for managers. The leader requests the lines
+ * over the agent's session, and the agent calls `PublishLogs`. For nodes whose description has `tunnels`, task-lines.ts
  * reads the lines.
  */
 import type { EngineLogLine } from '../../../engine/streams/logs.js';
@@ -24,7 +24,7 @@ interface Options {
   agents: { sendTo(nodeId: string, message: ManagerMessageInput): boolean };
 }
 
-/** The stream of an agent. `over` ends its call. */
+/** An agent's `PublishLogs` stream, whose first message has already been read. */
 interface Answer {
   publications: AsyncIterator<LogPublication>;
   first: LogPublication;

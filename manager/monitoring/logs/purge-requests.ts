@@ -1,4 +1,7 @@
-/** Purges the logs of services: stores the record that reaches every node sooner or later, and waits for those here. */
+/**
+ * Purges the logs of services: stores a purge record, which reaches every node sooner or later, and waits for the nodes
+ * that are reachable now.
+ */
 import type { Clock } from '../../../lib/clock.js';
 import { messageOf, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -46,7 +49,7 @@ export async function purgeLogs(
   return { pending: pending.flat() };
 }
 
-/** Returns why the node has not confirmed it, if so. */
+/** Returns an empty list if the node has confirmed the purge, else the reason why not. */
 async function purgeOn(
   { store, clock, callNode }: Options,
   node: Node,

@@ -1,4 +1,7 @@
-/** The records of purged logs: how they are stored, and what they hide. Pure. */
+/**
+ * Purge records: each says that a service's log lines up to a time are deleted. This file adds them to the cluster
+ * object, and finds what they hide. Pure.
+ */
 import { DAY, parseTime, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -13,13 +16,16 @@ import type { Cluster } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import type { Search } from './search/request.js';
 
-/** Last lines are read a moment before their entry gets its time. */
+/** The last lines of a failed task are read a moment before their timeline entry gets its time. */
 const NOTE_DELAY: Millis = 1_000;
 
-/** After this time, neither a node nor the timeline has a line that a record is about. */
+/** After this time, neither a node nor the timeline has a line that a purge record covers. */
 const lifeOf = ({ spec }: Cluster): Millis => Math.max(retentionOf(spec.log_retention).age, DEFAULT_LOG_AGE) + DAY;
 
-/** Returns the cluster's records with new ones. Old ones make room if necessary. Throws LIMIT_REACHED. */
+/**
+ * Returns the cluster's purge records with new ones for `names`. Drops expired records if the list is full. Throws
+ * LIMIT_REACHED.
+ */
 export function withPurges(cluster: Cluster, names: readonly string[], now: Millis): LogPurge[] {
   const added = [...new Set(names)].map((service_name) => {
     const [before, until] = [purgedUntil(cluster.log_purges, service_name), stampAt(now)];
@@ -32,12 +38,12 @@ export function withPurges(cluster: Cluster, names: readonly string[], now: Mill
   return all;
 }
 
-/** Returns what a search would have found without the purges. These gaps are on all nodes, and name none. */
+/** Returns the periods that a search misses because of purges. These gaps apply to all nodes, so `node_id` is empty. */
 export function purgeGaps(view: StoreView, { scope, filter }: Search, now: Millis): LogGap[] {
   const cluster = view.cluster();
   if (!cluster) return [];
   const { since } = periodOf(filter);
-  // A removed service has no labels, but those of a stack begin with its name.
+  // A removed service has no labels, but the name of a stack's service begins with the stack's name.
   const stackOf = (name: string): string =>
     view.services.byName(name)?.spec.labels[STACK_LABEL] ?? (name.startsWith(`${scope.stack}_`) ? scope.stack : '');
   const ofTasks = scope.task_ids.map((id) => view.tasks.get(id)?.service_name);

@@ -1,11 +1,14 @@
-/** What live logs and searches share: the limits of their readers, and the pace of each. */
+/** Limits on the clients (readers) of live logs and searches, and backpressure for each of them. */
 import { setMaxListeners } from 'node:events';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { connectionsMax } from '../../../lib/open-files.js';
 import type { Sink } from '../../../model/cluster-api.js';
 
-/** `readers`: clients of the read-only socket, and workers. They cannot use up what administrators need. */
+/**
+ * Each class has its own quota, so `readers` (clients of the read-only socket, and workers) cannot use up what
+ * administrators need.
+ */
 export type LogClients = 'administrators' | 'readers';
 
 export interface Reader<Message> {
@@ -18,7 +21,7 @@ export interface Reader<Message> {
 }
 
 export class Readers {
-  /** One for each reader. */
+  /** One for each active reader. */
   readonly #open = new Set<AbortController>();
   readonly #quotas: Record<LogClients, { requests: Quota; connections?: Quota }> = {
     administrators: { requests: new Quota('the number of log requests', limits.log_readers_max) },
@@ -81,13 +84,13 @@ class Quota {
   readonly #limit: number;
   #used = 0;
 
-  /** `what` names the number in the error. */
+  /** `what` describes the counted things in the error message. */
   constructor(what: string, limit: number) {
     this.#what = what;
     this.#limit = limit;
   }
 
-  /** Returns the function that gives it back, which must be called once. Throws LIMIT_REACHED. */
+  /** Takes one unit, and returns the function that releases it, which must be called once. Throws LIMIT_REACHED. */
   take(): () => void {
     if (this.#used >= this.#limit) throw swarmError('LIMIT_REACHED', { what: this.#what, limit: this.#limit });
     this.#used++;

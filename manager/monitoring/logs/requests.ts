@@ -1,3 +1,4 @@
+/** Handles the API request for the logs of a stack, a service or a task. */
 import { Metadata } from '@grpc/grpc-js';
 import { swarmError } from '../../../lib/errors.js';
 import { limitedHolder } from '../../../model/access/roles.js';
@@ -20,7 +21,7 @@ const FORWARDED = 'swarm-forwarded';
 
 type Reader = Sink<ServiceLogsResponseInput>;
 
-/** Rejects like MergedLogs.send, and with NOT_FOUND. */
+/** Rejects like LogBroker.stream, and with NOT_FOUND. */
 export function serveLogs(
   { store, logs }: { store: Store; logs: Pick<MergedLogs, 'send'> },
   { ref, stack, options }: ServiceLogsRequest,
@@ -32,7 +33,10 @@ export function serveLogs(
   return logs.send(stack ? { stack } : logSelector(store, ref), options, reader, signal, clientsOf(store.view, caller));
 }
 
-/** A manager that forwards a request does so for its administrators. */
+/**
+ * Returns the quota that the caller's request counts against. A manager that forwards a request counts as an
+ * administrator.
+ */
 export function clientsOf(view: StoreView, caller: Caller): LogClients {
   if (caller.kind === 'user') return limitedHolder(caller) ? 'readers' : 'administrators';
   const isReader = caller.kind === 'local' ? caller.isReader : whyRefused(view, caller, 'managers') !== undefined;

@@ -1,4 +1,4 @@
-/** Whose lines a reader wants. Pure. */
+/** Selects the tasks whose log lines a client wants. Pure. */
 import { STACK_LABEL } from '../../../model/labels.js';
 import type { StackSelector } from '../../../proto/gen/swarm/v1/StackSelector.js';
 import type { Service, Task } from '../../../proto/types.js';

@@ -5,7 +5,7 @@ import type { LogPublication } from '../../../proto/gen/swarm/v1/LogPublication.
 import { callerOf, statusOf } from '../../../proto/rpc/handlers.js';
 import type { PublishedLines } from './published-lines.js';
 
-/** Binds `PublishedLines` to the call with which an agent of an earlier version publishes lines. */
+/** Binds `PublishedLineReader` to the call with which an agent of an earlier version publishes lines. */
 export function publishLogsHandler(lines: PublishedLines): DispatcherHandlers['PublishLogs'] {
   return (call, callback) => {
     const caller = callerOf(call);

@@ -10,12 +10,12 @@ import { nodeEngine } from '../../access/tunnels/node-engine.js';
 import { nodeName } from '../../rules/objects/resolve.js';
 import type { Store, StoreView } from '../../store/types.js';
 
-/** A source of log lines. */
+/** Reads the log lines of tasks from their nodes. */
 export interface TaskLines {
   /**
-   * Returns the lines of one task until it ends, or without follow, all existing lines. An empty part means that the
+   * Yields the lines of one task until it exits, or without follow, all existing lines. An empty batch means that the
    * node has answered. Throws ENGINE_REFUSED or LOG_REMOVED if there are no lines to read, and another SwarmError if
-   * the rest cannot be reached.
+   * the remaining lines cannot be reached.
    */
   read(task: Task, options: LogOptions, signal: AbortSignal): AsyncIterable<EngineLogLine[]>;
 }
@@ -64,14 +64,14 @@ export class EngineLines implements TaskLines {
       close();
     }
   }
-  /** Whether the node keeps the container. The container of a removed task is removed with the task. */
+  /** Whether the task's container should still exist. The container of a removed task is removed with the task. */
   #isKept({ id }: Task): boolean {
     const task = this.#store.view.tasks.get(id);
     return task !== undefined && task.desired_state !== 'remove';
   }
 }
 
-/** Reads the lines that exist, in parts. The node must send something from time to time. */
+/** Yields the existing lines in batches. Throws NODE_AWAY if the node sends nothing for SILENCE_MAX. */
 export async function* pastLines(
   { clock, lines, store }: LineSource,
   task: Task,
@@ -100,7 +100,7 @@ export async function* pastLines(
 export const mayHaveLines = ({ status: { state, container_status: container } }: Task): boolean =>
   isAtLeast(state, 'running') || (state === 'starting' && container !== null);
 
-/** Returns why it is useless to call a node, by the store. `name`: its name, in case it was removed. */
+/** Returns NODE_AWAY if the store shows the node as down or removed. `name` is used for a node that was removed. */
 export function whyAway(view: StoreView, nodeId: string, name = nodeId): SwarmError | undefined {
   const node = view.nodes.get(nodeId);
   if (!node) return swarmError('NODE_AWAY', { node: name, why: 'it has been removed' });

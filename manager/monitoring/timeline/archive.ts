@@ -1,5 +1,7 @@
 /**
- * This manager's copy of the timeline: a partition for each budget, and the entries that wait to be written.
+ * This manager's copy of the timeline (the cluster's event history). Entries belong to one of two budgets, `changes`
+ * and `activity`, each with its own retention and its own partition of the database. New entries are buffered, and then
+ * written in compressed pages. A run is all entries in a span of commits.
  *
  * Owns: the database, when it is written, and its bounds.
  * Never: touches the disk in `append`; fails because the disk does.
@@ -19,41 +21,47 @@ export interface ArchiveOptions {
   openDb: OpenDb;
   clock: Clock;
   log: Log;
-  /** Called when entries have been given up, which other managers may have. */
+  /** Called when entries have been dropped, so that they can be fetched from other managers. */
   onLost: () => void;
-  /** Default: those of lib/limits. */
+  /** Default: the bounds in lib/limits. */
   bounds?: Readonly<Record<Budget, Bounds>>;
 }
 
-/** What one budget has at a moment. An entry may be both in a page and waiting. */
+/**
+ * What one budget contains at a moment. `known` has the spans of commits that it covers. An entry may be both in a page
+ * and in `unwritten`.
+ */
 export interface Contents {
   budget: Budget;
-  /** In the order of their keys. */
+  /** The headers of the pages, in the order of their keys. */
   heads: readonly Head[];
   known: readonly Span[];
   waiting: TimelineEntry[];
-  /** Returns the entries of a page: none if it has been removed, or if `mentions` are given and it has none of them. */
+  /**
+   * Returns the entries of a page. Returns none if the page has been removed, or if `mentions` are given and it
+   * contains none of these strings.
+   */
   read: (head: Head, mentions: readonly string[]) => Promise<TimelineEntry[]>;
 }
 
-/** The more valuable one comes first. */
+/** The more valuable budget comes first. */
 const BUDGETS = ['changes', 'activity'] as const;
 const BOUNDS = {
   changes: { age: limits.timeline_changes_ms, bytes: limits.timeline_changes_bytes },
   activity: { age: limits.timeline_activity_ms, bytes: limits.timeline_activity_bytes },
 };
-/** What a crash takes of this time comes back from the raft log, or from other managers. */
+/** Entries that a crash loses within this delay come back from the raft log, or from other managers. */
 const WRITE_AFTER: Millis = 2_000;
-/** Waiting entries are written, or dropped, in runs of about this many. */
+/** Unwritten entries are written, or dropped, in runs of about this many. */
 const RUN_ENTRIES = 1_000;
-/** Without commits, pages still expire, and others may fill the disk. */
+/** Without commits, pages still expire, and other programs may fill the disk. */
 const LOOK_EVERY: Millis = 30_000;
 
 export class Archive {
   readonly #options: ArchiveOptions;
   readonly #store: HistoryStore<Record<Budget, Partition>>;
   readonly #mutex = new Mutex();
-  /** Entries of both budgets, oldest first. A run that is being written does not change. */
+  /** The buffered entries of both budgets, oldest first. A run that is being written does not change. */
   #waiting: Run[] = [];
   #growing: Run | undefined;
   #cancel: Cancel = () => undefined;
@@ -72,7 +80,7 @@ export class Archive {
     this.#writeAfter(LOOK_EVERY);
   }
 
-  /** Takes the entries of the next commit. */
+  /** Buffers the entries of the next commit. */
   append({ span, entries }: Run): void {
     const run = this.#growing;
     if (run?.span.through === span.after && run.entries.length < RUN_ENTRIES) {
@@ -87,12 +95,14 @@ export class Archive {
     this.#isDue = true;
   }
 
-  /** Whether the disk has room for entries of other managers, with some to spare so that they do not leave at once. */
+  /**
+   * Whether the disk has room for entries of other managers, with some to spare so that they are not evicted at once.
+   */
   get hasRoom(): boolean {
     return this.#store.db.room() > limits.history_kept_bytes;
   }
 
-  /** While the database cannot be read, only the waiting entries are known. */
+  /** While the database cannot be read, only the unwritten entries are known. */
   async contents(): Promise<Contents[]> {
     const runs = this.#waiting.map(({ span, entries }) => ({ span, entries: [...entries] }));
     const contentsOf = (budget: Budget, stored?: Partition): Contents => ({
@@ -110,7 +120,7 @@ export class Archive {
     return (await unlessUnavailable(whole)) ?? BUDGETS.map((budget) => contentsOf(budget));
   }
 
-  /** Answers another manager: see Partition.firstRun. Throws HISTORY_UNAVAILABLE. */
+  /** Serves another manager's fetch: see TimelinePartition.readFirstRun. Throws HISTORY_UNAVAILABLE. */
   async firstRun(name: string, span: Span): Promise<Run | undefined> {
     await this.write();
     const budget = BUDGETS.find((each) => each === name);
@@ -123,7 +133,7 @@ export class Archive {
     await this.#expire(budget);
   }
 
-  /** Writes the waiting entries, and enforces the bounds. If the disk refuses, they keep waiting. */
+  /** Writes the buffered entries, and enforces the bounds. If the write fails, they stay buffered. */
   write(): Promise<void> {
     this.#isDue = false;
     this.#writeAfter(LOOK_EVERY);
@@ -151,7 +161,7 @@ export class Archive {
     for (const budget of BUDGETS) await this.#expire(budget);
   }
 
-  /** One page in each turn, so that readers and other writers get theirs. */
+  /** Writes one page at a time, so that readers and other writers get their turn. */
   async #addPages(budget: Budget, run: Run): Promise<void> {
     while (await this.#store.use((stored) => stored[budget].addPage(run)));
   }
@@ -170,7 +180,7 @@ export class Archive {
     });
   }
 
-  /** What is dropped becomes a gap. */
+  /** Keeps the buffer within its limit. Dropped entries become a gap in the timeline. */
   #dropOldest(): void {
     let count = this.#waiting.reduce((sum, { entries }) => sum + entries.length + 1, 0);
     if (count <= limits.timeline_waiting_max) return;

@@ -1,8 +1,9 @@
 /**
- * Tells the other managers when a user works in a container, so that `swarm events` shows it on every manager at
- * once. Also adds it to the timeline.
+ * Notifies the other managers when a user works in a container (a "visit", such as an exec), so that `swarm events`
+ * shows it on every manager at once. Also adds it to the timeline.
  *
- * Owns: a connection to each of them, opened when needed. Never: waits for an answer, or retries.
+ * Owns: a connection to each other manager, opened when needed.
+ * Never: waits for a response, or retries.
  */
 import type { Cancel, Millis } from '../../../lib/clock.js';
 import { cut } from '../../../lib/cut.js';
@@ -98,7 +99,8 @@ function noteOf(view: StoreView, { action, container_id: id, attributes, time }:
   const { user: author = '', task: name = '', node = '', command } = attributes;
   const task = view.tasks.get(findContainer(view, id)?.taskId ?? '');
   return {
-    // A run has entries of its own, and its command attaches before the start.
+    // The task of `swarm run` has entries of its own, and the CLI attaches to it before its start. So that visit gets
+    // the hidden type `touched`.
     type: task?.run && task.desired_state === 'ready' ? 'touched' : 'task.visited',
     ...(task ? aboutTask(view, task) : { subject: { kind: 'task', name }, node }),
     time,
@@ -108,7 +110,7 @@ function noteOf(view: StoreView, { action, container_id: id, attributes, time }:
   };
 }
 
-/** Returns one entry, since an archive may have any number of names. */
+/** Returns one entry, since an image archive may have any number of names. */
 function loadNote(view: StoreView, { images, nodeId, author }: ImageLoad): Note {
   const [name = '', ...others] = images;
   const node = view.nodes.get(nodeId);

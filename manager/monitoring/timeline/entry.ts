@@ -5,7 +5,7 @@ import { codec } from '../../../proto/messages.js';
 
 const entryCodec = codec<TimelineEntryInput, TimelineEntry>('TimelineEntry');
 
-/** Returns the entry as it is after a reading from the disk, with every field present. */
+/** Returns the entry with every field present, as if it had been read from the disk. */
 export const makeEntry = (input: TimelineEntryInput): TimelineEntry => entryCodec.canonical(input);
 
 /** Splits entries so that each part fits into a message. */

@@ -1,8 +1,8 @@
 /**
- * Fetches from other managers what this one has not seen: after a snapshot, a crash, or the loss of its database. It
- * asks again for what nobody has, since its holder may return.
+ * Fills the gaps in this manager's timeline from other managers: after a snapshot, a crash, or the loss of its
+ * database. A gap that no manager can fill is retried later, since a manager that has the entries may return.
  *
- * Never: calls a manager without a gap; fetches beyond the commits that this manager has applied.
+ * Never: calls a manager while there is no gap; fetches beyond the commits that this manager has applied.
  */
 import { MINUTE, SECOND } from '../../../lib/clock.js';
 import type { Fetcher } from '../../../lib/history/catch-up.js';
@@ -13,9 +13,9 @@ import { BEGINNING, type Position } from './keys.js';
 import type { Run } from './partition.js';
 import { missing, type Span } from './spans.js';
 
-/** What managers ask of each other. */
+/** The calls that one manager makes to another. */
 export interface TimelineCalls {
-  /** Returns the first part of the span that it knows, if any. */
+  /** Returns the first part of the span that the peer knows, if any. */
   fetch(budget: Budget, span: Span, signal: AbortSignal): Promise<Run | undefined>;
 }
 
@@ -40,7 +40,7 @@ export function gapFetcher(archive: Archive, position: () => Position): Fetcher<
     pause: { first: SECOND, most: 5 * MINUTE },
     async fetch(catchUp) {
       if ((await gaps()).length === 0) return true;
-      // One after the other, so that each gap is fetched once.
+      // One peer after the other, so that each gap is fetched once.
       const mutex = new Mutex();
       await catchUp.withPeers((peer, signal) => mutex.run(() => fillFrom(peer, signal)));
       await archive.write();

@@ -1,11 +1,11 @@
 /**
- * Keys of entries, and positions between them. Both sort as text. They consist of the epoch, the raft index, and the
- * place within the commit. A restored backup uses indexes again, so each recovery begins a new epoch.
+ * Keys of timeline entries, and positions between them. Both sort as text. They consist of the epoch, the raft index,
+ * and the entry's index within the commit. A restored backup reuses raft indexes, so each recovery begins a new epoch.
  */
 import type { Cluster } from '../../../proto/types.js';
 import { epochOf } from '../../store/origin.js';
 
-/** It follows all keys of one commit, and precedes those of the next. */
+/** A position follows all keys of one commit, and precedes those of the next. */
 export type Position = string;
 
 const hex = (value: number, digits: number): string => value.toString(16).padStart(digits, '0');

@@ -1,7 +1,7 @@
 /**
  * Adds the last log lines of a failed task to the timeline, since its container is soon removed.
  *
- * Watches: tasks that fail. Writes: notes. Never: delays a restart or a removal, or tries a task again.
+ * Watches: tasks that fail. Writes: timeline notes. Never: delays a restart or a removal, or retries a task.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { cut } from '../../../lib/cut.js';
@@ -24,13 +24,13 @@ interface Line {
   text: string;
 }
 
-/** The keys are ids of tasks. */
+/** The loop's keys are ids of tasks. */
 export class LastLines extends KeyedLoop<LoopOptions & { lines: TaskLines }> {
   readonly name = 'last-lines';
-  /** When the lines of each service were last asked for, in monotonic time. */
+  /** When the lines of each service were last requested, in monotonic time. */
   readonly #askedAt = new Map<string, Millis>();
 
-  /** Nobody knows whether an earlier leader has read the tasks that had failed by now. */
+  /** Enqueues no tasks, since an earlier leader may already have read those that have failed so far. */
   protected enqueueAll(): void {
     for (const id of this.#askedAt.keys()) if (!this.options.store.view.services.get(id)) this.#askedAt.delete(id);
   }
@@ -55,7 +55,7 @@ export class LastLines extends KeyedLoop<LoopOptions & { lines: TaskLines }> {
     if (!task) return;
     try {
       const lines = await this.jobs.inTime(limits.last_lines_within_ms, (signal) => this.#read(task, signal));
-      // The container still has what was purged.
+      // The container still has the lines that were purged.
       const purged = purgedUntil(store.view.cluster()?.log_purges ?? [], task.service_name);
       const log_lines = lastPart(lines.filter(({ stamp }) => stamp >= purged).map(({ text }) => text));
       if (log_lines.length === 0) return;

@@ -1,4 +1,7 @@
-/** Adds to the timeline that this manager has begun to lead. The store does not say who leads. */
+/**
+ * Adds to the timeline that this manager has begun to lead. The entry cannot be derived from commits, since the store
+ * does not record who leads.
+ */
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import { writeNotes } from '../../store/origin.js';
 import type { Watches } from '../../store/watches.js';

@@ -1,6 +1,7 @@
 /**
- * A page is a run of entries that is compressed and sealed as one record. Entries repeat most of their neighbours, and
- * sealed data does not compress, so records of single entries would take several times the room.
+ * A page is a sequence of timeline entries that is compressed and encrypted as one database record. Neighbouring
+ * entries are similar, and encrypted data does not compress, so a record for each entry would take several times the
+ * space.
  */
 import { must } from '../../../lib/assert.js';
 import { parseTime } from '../../../lib/clock.js';
@@ -47,7 +48,7 @@ export function fill(page: Page | undefined, entries: readonly TimelineEntry[]):
   const added: Buffer[] = [];
   for (const entry of entries) {
     if (!hasRoom(head, entry) && positionOf(entry.key) !== positionOf(head.last)) break;
-    // Encoded messages can be joined, which joins their lists.
+    // Concatenating encoded protobuf messages concatenates their repeated fields.
     const bytes = pageCodec.encode({ entries: [entry] });
     added.push(bytes);
     head.content_bytes += bytes.length;

@@ -1,7 +1,7 @@
 /**
- * The stored entries of one budget.
+ * The stored timeline entries of one budget (retention class), in compressed pages.
  *
- * Owns: its pages, and the spans of commits that they cover. Each write changes both together.
+ * Owns: its pages, and `known`, the spans of commits that they cover. Each write changes both together.
  * Never: stores an entry twice; lets a page reach across commits that it has not seen.
  */
 import { rfc3339, type Millis } from '../../../lib/clock.js';
@@ -29,9 +29,9 @@ export interface Bounds {
 const headCodec = codec<Head, Head>('TimelinePageHead');
 const spansCodec = codec<TimelineSpans, TimelineSpans>('TimelineSpans');
 
-/** The keys, seals and head of a page. */
+/** The size of a page's database keys, encryption overhead and header. */
 const PAGE_OVERHEAD_BYTES = 400;
-/** Each removal makes LevelDB rewrite files, so it takes more than it must. */
+/** Each removal makes LevelDB rewrite files, so a removal goes down to this share of the limit. */
 const AFTER_REMOVAL = 0.95;
 
 const pageKey = (budget: Budget, first: string): string => `${budget}/page/${first}`;
@@ -69,7 +69,9 @@ export class Partition {
     return new Partition(db, budget, pages, known ? spansCodec.decode(known).spans : []);
   }
 
-  /** Stores at most one page from the parts of the run that it does not know yet. Returns false if it knows all. */
+  /**
+   * Stores at most one page from the parts of the run that are not known yet. Returns false if the whole run is known.
+   */
   async addPage(run: Run): Promise<boolean> {
     const [span] = missing(this.known, run.span);
     if (!span) return false;
@@ -91,7 +93,7 @@ export class Partition {
     return true;
   }
 
-  /** Returns the first part of `span` that it knows, with at most one page of entries. */
+  /** Returns the first part of `span` that is known, with at most one page of entries. */
   async firstRun(span: Span): Promise<Run | undefined> {
     const [part] = within(this.known, span);
     if (!part) return undefined;
@@ -112,8 +114,8 @@ export class Partition {
   }
 
   /**
-   * Gives up the oldest pages for a disk that lacks `bytes`, and returns whether it had any to give. They become a gap,
-   * which other managers can fill later.
+   * Drops the oldest pages to free `bytes` on a full disk, and returns whether there were any to drop. They become a
+   * gap, which other managers can fill later.
    */
   async shrink(bytes: number): Promise<boolean> {
     const least = limits.history_kept_bytes / 2;
@@ -128,7 +130,10 @@ export class Partition {
     if (last) await this.pages.deleteOldest(count, [this.#setKnown(knownAfter(positionOf(last.last)))]);
   }
 
-  /** Returns the write for it. If that fails, the store loads the partition again. */
+  /**
+   * Sets `known`, and returns the database write that stores it. If that write fails, the history store loads the
+   * partition again.
+   */
   #setKnown(spans: Span[]): Write {
     this.known = spans;
     return [knownKey(this.#budget), spansCodec.encode({ spans })];

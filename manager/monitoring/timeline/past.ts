@@ -1,4 +1,7 @@
-/** Reads past entries from both budgets, in order, with the gaps between them. It holds one page of each at a time. */
+/**
+ * Reads past timeline entries from both budgets (retention classes), in order, with an entry for each gap. Holds one
+ * page of each budget at a time.
+ */
 import { groupBy } from '../../../lib/group-by.js';
 import type { TimelineEntry } from '../../../model/timeline/types.js';
 import type { Contents } from './archive.js';
@@ -15,7 +18,7 @@ interface Reading {
   query: Query;
   /** Later entries are left out. */
   through: Position;
-  /** The present time. */
+  /** The current time. */
   now: string;
   signal: AbortSignal;
 }
@@ -33,7 +36,10 @@ export async function* pastEntries(reading: Reading): Batches {
   yield last.reverse().flat().slice(-limit);
 }
 
-/** Whatever the direction, each batch is in the order of keys. Events are not folded. */
+/**
+ * Yields the entries with repeats folded into one, unless the query is for Docker events. Whatever the direction, each
+ * batch is in the order of keys.
+ */
 async function* folded(reading: Reading, direction: Direction): Batches {
   const finished = (minute: TimelineEntry[]): TimelineEntry[] => {
     const entries = ordered(minute, direction);
@@ -72,7 +78,7 @@ function sourcesOf({ contents, query, through, now, signal }: Reading, direction
   return [...contents.map(pagesOf), [wanted(inMemory)].values()];
 }
 
-/** Merges sorted sources. An entry that two of them have comes once. */
+/** Merges sorted sources. An entry that two of them have is yielded once. */
 async function* merged(sources: readonly Source[], direction: Direction): Batches {
   const sign = direction === 'forward' ? 1 : -1;
   const compare = (a: TimelineEntry, b: TimelineEntry): number => sign * byKey(a, b);
@@ -95,7 +101,10 @@ async function* merged(sources: readonly Source[], direction: Direction): Batche
   }
 }
 
-/** A gap is timed by the entries around it, so it may be shorter than it looks. */
+/**
+ * A gap (a span of commits whose entries are missing) is timed by the entries around it, so it may be shorter than it
+ * looks.
+ */
 function gapsIn(contents: readonly Contents[], through: Position, now: string): TimelineEntry[] {
   const holes = contents.flatMap(({ budget, known }) =>
     missing(known, { after: BEGINNING, through }).map((span) => ({ span, budget })),

@@ -1,4 +1,4 @@
-/** Both ends of the calls in which managers copy the timeline from each other. */
+/** Client and server of the calls with which managers copy the timeline from each other. */
 import type { Peer } from '../../../lib/history/catch-up.js';
 import type { TimelineCopiesHandlers } from '../../../proto/gen/swarm/v1/TimelineCopies.js';
 import { TimelineCopies } from '../../../proto/load.js';

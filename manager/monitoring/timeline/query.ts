@@ -1,4 +1,7 @@
-/** What a request asks for, and what its caller may see. Pure. */
+/**
+ * Filters timeline entries by a request, and by what its caller may see. The type `touched` marks entries that only
+ * carry a Docker event. Pure.
+ */
 import { parseTime, rfc3339 } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { isOfProblem } from '../../../model/timeline/problems.js';
@@ -8,7 +11,7 @@ import { codec } from '../../../proto/messages.js';
 import { makeEntry } from './entry.js';
 import type { Head } from './pages.js';
 
-/** A request whose times sort as text. */
+/** A request whose times are normalized, so that they sort as text. */
 export type Query = TimelineRequest;
 
 const requestCodec = codec<Partial<TimelineRequest>, TimelineRequest>('TimelineRequest');
@@ -48,7 +51,7 @@ export function matches(query: Query, entry: TimelineEntry): boolean {
   );
 }
 
-/** Returns what a worker that may read could also learn by watching the cluster. */
+/** Returns the part of an entry that a worker with read access could also learn by watching the cluster. */
 export function forReader({ key, time, subject, event }: TimelineEntry): TimelineEntry[] {
   return event && event.type !== 'task' ? [makeEntry({ key, time, type: 'touched', subject, event })] : [];
 }

@@ -1,4 +1,4 @@
-/** Serves one stream of the timeline: the past, then `synced`, then each new entry. */
+/** Serves one stream of the timeline: the past entries, then a message with `synced`, then each new entry. */
 import { parseTime, rfc3339, type Cancel, type Clock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -21,7 +21,7 @@ export interface Subscriber {
 export interface Source {
   archive: Archive;
   clock: Clock;
-  /** After the last commit that this manager has applied. */
+  /** Returns the position after the last commit that this manager has applied. */
   position: () => Position;
   follow: (subscriber: Subscriber) => Cancel;
 }
@@ -42,7 +42,7 @@ export async function serve({ archive, clock, position, follow }: Source, reader
   const { query, sink, shown } = reader;
   const failed = new AbortController();
   const signal = AbortSignal.any([reader.signal, failed.signal]);
-  /** Ends the present wait: for the reader, for entries, or for the time `until`. */
+  /** Ends the current wait: for the reader, for entries, or for the time `until`. */
   let wake = (): void => undefined;
   const onAbort = (): void => wake();
   const waitUntil = async (isReady: () => boolean): Promise<void> => {

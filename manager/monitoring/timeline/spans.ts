@@ -1,4 +1,7 @@
-/** Which commits a manager has seen. Each list of spans is sorted, and its spans do not touch. Pure. */
+/**
+ * Operations on spans of commits, which record which commits a manager's timeline covers. A span excludes `after` and
+ * includes `through`. Each list of spans is sorted, and its spans do not touch. Pure.
+ */
 import type { TimelineSpan } from '../../../proto/gen/swarm/v1/TimelineSpan.js';
 
 export type Span = TimelineSpan;

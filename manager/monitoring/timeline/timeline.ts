@@ -1,7 +1,8 @@
 /**
- * The timeline of one manager. It runs on every manager, not only on the leader.
+ * The timeline (the cluster's event history) of one manager, derived from the store's commits. It runs on every
+ * manager, not only on the leader.
  *
- * Owns: the archive, the catching up, and the readers that follow.
+ * Owns: the archive, fetching missed entries from other managers, and the readers that follow.
  * Watches: every commit, also those that are replayed at the start.
  * Writes: only to its own database. Never: makes a commit fail or wait.
  */
@@ -38,7 +39,7 @@ export class Timeline {
   readonly #unwatch: Cancel;
   #position: Position = BEGINNING;
 
-  /** Create it before the store gets its first commit. */
+  /** Must be created before the store gets its first commit. */
   constructor(options: TimelineOptions) {
     this.#options = options;
     this.#archive = new Archive({ ...options, onLost: () => void this.#catchUp.wake() });
@@ -49,7 +50,10 @@ export class Timeline {
     this.#unwatch = options.store.watch((commit) => this.#take(commit));
   }
 
-  /** Returns the method of the control API. `barrier`: resolves when the store has everything that is committed. */
+  /**
+   * Returns the `timeline` method of the control API. `barrier`: resolves when the store has everything that is
+   * committed.
+   */
   stream(barrier: () => Promise<void>): ClusterApi['timeline'] {
     const { store, clock } = this.#options;
     const source = {
@@ -70,7 +74,7 @@ export class Timeline {
     };
   }
 
-  /** Answers another manager. Throws HISTORY_UNAVAILABLE. */
+  /** Serves another manager's fetch. Throws HISTORY_UNAVAILABLE. */
   firstRun(budget: string, span: Span): Promise<Run | undefined> {
     return this.#archive.firstRun(budget, span);
   }
@@ -99,7 +103,10 @@ export class Timeline {
     if (entries.some(({ type }) => type === 'manager.reachable')) void this.#catchUp.wake();
   }
 
-  /** A mistake here would stop every manager at the same commit, at each start. It leaves a gap instead. */
+  /**
+   * Catches all errors, and leaves a gap instead: a bug here would otherwise crash every manager at the same commit, at
+   * each start.
+   */
   #derive(commit: Commit, position: Position): TimelineEntry[] | undefined {
     const { store, clock, log } = this.#options;
     try {
@@ -119,7 +126,7 @@ export class Timeline {
     }
   }
 
-  /** Throws if the caller may not read. */
+  /** Returns a function that reduces an entry to what the caller may see. Throws if the caller may not read. */
   #viewOf({ caller }: Call, onlyEvents: boolean): (entry: TimelineEntry) => TimelineEntry[] {
     const { view } = this.#options.store;
     const refusal = whyRefused(view, caller, onlyEvents ? 'readers' : 'managers');

@@ -1,4 +1,4 @@
-/** One sample of a node, as the leader keeps it: 24 bytes a task. */
+/** One resource usage sample of a node, in the compact form in which the leader keeps it: 24 bytes per task. */
 import { addUse, MEASURES, type Use } from '../../../model/usage/use.js';
 import type { HostSample } from '../../../proto/gen/swarm/v1/HostSample.js';
 import type { Task } from '../../../proto/types.js';
@@ -7,14 +7,14 @@ import type { Task } from '../../../proto/types.js';
 type Roster = readonly { id: string; service_id: string }[];
 
 export class Frame {
-  /** The number of its period, counted from the Unix epoch. */
+  /** The number of the sampling period, counted from the Unix epoch. */
   readonly slot: number;
   readonly host: HostSample | null;
   readonly #roster: Roster;
   /** A row of MEASURES for each task. NaN: not measured. */
   readonly #values: Float32Array;
 
-  /** `before`: the node's last frame. */
+  /** `previous`: the node's last frame. */
   constructor(slot: number, host: HostSample | null, uses: ReadonlyMap<Task, Use>, before: Frame | undefined) {
     this.slot = slot;
     this.host = host;
@@ -32,7 +32,7 @@ export class Frame {
     return row < 0 ? undefined : this.#useIn(row);
   }
 
-  /** Adds each task's use to the sum of its service. */
+  /** Adds each task's usage to the sum of its service. */
   addTo(services: Map<string, Use>): Map<string, Use> {
     this.#roster.forEach(({ service_id }, row) =>
       services.set(service_id, addUse(services.get(service_id) ?? {}, this.#useIn(row))),

@@ -1,4 +1,4 @@
-/** Sums up the samples of one minute. Pure. */
+/** Sums up the resource usage samples of one minute. Pure. */
 import type { Millis } from '../../../lib/clock.js';
 import { bothSides, scaled, sumOfSides, type Sides, type Tally } from '../../../model/usage/requests.js';
 import { addUse, meanOf, peakOf, SAMPLE_EVERY, type Use } from '../../../model/usage/use.js';
@@ -17,21 +17,21 @@ export interface NodeMinute extends MeanAndPeak {
 /** The requests of a service, per second. */
 export interface RequestMinute {
   mean: Tally;
-  /** Those that were measured. */
+  /** The rates of each sampling period that was measured. */
   periods: readonly Tally[];
 }
 
 /**
- * A minute of the nodes that report to this manager. What has no sample in it has no entry. Minutes of managers with
- * different nodes add up: the means exactly, the peaks to an upper bound.
+ * One minute's usage of the nodes that report to this manager. A node or service without a sample in that minute has no
+ * entry. Minutes of managers with different nodes can be added up: the means exactly, the peaks to an upper bound.
  */
 export interface Minute {
-  /** Its beginning, by this manager's clock: a multiple of 60,000. */
+  /** The minute's start, by this manager's clock: a multiple of 60,000. */
   at: Millis;
   nodes: ReadonlyMap<string, NodeMinute>;
   /** The sum of each service's tasks, by the service's id. */
   services: ReadonlyMap<string, MeanAndPeak>;
-  /** Of the services with routes, by their ids. */
+  /** The requests of the services with routes, by the service's id. */
   requests: ReadonlyMap<string, RequestMinute>;
 }
 
@@ -39,11 +39,11 @@ export class MinuteSums {
   readonly #nodes = new Map<string, NodeMinute>();
   /** By service. */
   readonly #means = new Map<string, Use>();
-  /** By slot, then by service. */
+  /** By slot (the number of a sampling period), then by service. */
   readonly #sums = new Map<number, Map<string, Use>>();
   readonly #requests = new Map<string, RequestMinute>();
 
-  /** A node's share of a mean is taken over the samples that it has sent, so a lost one does not count as 0. */
+  /** A node's share of a mean is taken over the samples that it has sent, so a lost sample does not count as 0. */
   add(nodeId: string, frames: readonly Frame[]): void {
     const hosts = frames.flatMap(({ host }) => host ?? []);
     const uses = hosts.flatMap(({ use }) => use ?? []);

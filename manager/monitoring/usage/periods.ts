@@ -2,7 +2,10 @@ import type { Millis } from '../../../lib/clock.js';
 import { addSides, bothSides, type Sides, type Span, type TimedPeriod } from '../../../model/usage/requests.js';
 import { SAMPLE_EVERY } from '../../../model/usage/use.js';
 
-/** The requests of one service, summed over the nodes for each period. Samples may arrive in any order. */
+/**
+ * The request counts of one service, summed over the nodes for each sampling period. Stable tasks and canaries are
+ * counted separately. Samples may arrive in any order.
+ */
 export class Periods {
   /** By the period's number, counted from the Unix epoch. */
   readonly #sums = new Map<number, Sides & Span>();

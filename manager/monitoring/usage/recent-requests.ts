@@ -1,8 +1,10 @@
 /**
- * What the proxies of all nodes have answered lately, in the memory of one leader.
+ * The counts of the requests that the proxies of all nodes have served in the last minutes, in the leader's memory.
+ * Stable tasks and canaries are counted separately.
  *
- * Owns: each routed service's sums for each period, and its counters. Writes: nothing.
- * Never: believes a node without a proxy; holds the answers of earlier canaries against the present ones.
+ * Owns: each routed service's sums for each sampling period, and its counters.
+ * Writes: nothing.
+ * Never: accepts counts from a node without a proxy; holds the errors of earlier canaries against the current ones.
  */
 import { parseTime, type Clock, type Millis } from '../../../lib/clock.js';
 import { groupBy } from '../../../lib/group-by.js';
@@ -29,16 +31,16 @@ import type { CanaryAnswers } from '../../rules/tasks/plan.js';
 import type { StoreView } from '../../store/types.js';
 import { Periods } from './periods.js';
 
-/** Enough for the health rules, and for the minutes that a new leader tells. */
+/** Enough for the health rules, and for the minutes that a new leader reports. */
 const WINDOW: Millis = 6 * 60_000;
 /** The time from a request to the arrival of the sample that counts it. */
 const ON_THE_WAY: Millis = 1.5 * SAMPLE_EVERY;
 
 interface Track {
   periods: Periods;
-  /** Since this manager leads. */
+  /** The totals since this manager became the leader. */
   total: Sides;
-  /** Of the update that began at `began`: the samples in which both versions could get requests. */
+  /** For the canary update that began at `began`: the samples in which both versions could get requests. */
   trial?: { began: string; periods: Periods };
 }
 
@@ -55,7 +57,7 @@ export class RecentRequests implements CanaryAnswers, RouteAnswers {
   readonly #tracks = new Map<string, Track>();
   /** When each node with a proxy has taken its last sample. */
   readonly #heard = new Map<string, Millis>();
-  /** By the monotonic clock. */
+  /** When this manager became the leader, by the monotonic clock. */
   #leadsSince: Millis = 0;
 
   constructor(view: StoreView, clock: Clock) {
@@ -63,14 +65,14 @@ export class RecentRequests implements CanaryAnswers, RouteAnswers {
     this.#clock = clock;
   }
 
-  /** Begins or ends a term of the leader. */
+  /** Called when a term of the leader begins or ends. */
   reset(): void {
     this.#tracks.clear();
     this.#heard.clear();
     this.#leadsSince = this.#clock.monotonic();
   }
 
-  /** Call it once for each sample of a node. */
+  /** Must be called once for each sample of a node. */
   take(nodeId: string, stamp: Stamp, samples: readonly RequestSample[]): void {
     const node = this.#view.nodes.get(nodeId);
     if (!node || !runsProxy(node)) return;
@@ -92,7 +94,7 @@ export class RecentRequests implements CanaryAnswers, RouteAnswers {
       if (found.length > 0) yield [id, found];
     }
   }
-  /** Returns what was answered since this manager leads. Undefined: no proxy has reported the service. */
+  /** Returns the totals since this manager became the leader. Undefined: no proxy has reported the service. */
   totalOf(serviceId: string): Sides | undefined {
     return this.#tracks.get(serviceId)?.total;
   }
@@ -127,7 +129,7 @@ export class RecentRequests implements CanaryAnswers, RouteAnswers {
     const sides = sumOfSides(samples.map((one) => ({ ...NO_SIDES, [one.canary ? 'canary' : 'stable']: tallyOf(one) })));
     const span = { from: at - 1000 * samples.reduce((most, { seconds }) => Math.max(most, seconds), 0), until: at };
     spread(track.periods, slot, span, sides);
-    // The leader before has counted the samples that agents repeat.
+    // Agents resend recent samples to a new leader, and the previous leader has already counted those.
     if (this.#clock.now() - at <= this.#leadsFor()) track.total = addSides(track.total, sides);
 
     const began = service.update_status?.started_at ?? '';
@@ -142,7 +144,10 @@ export class RecentRequests implements CanaryAnswers, RouteAnswers {
   }
 }
 
-/** A node that has missed a measurement counts for several periods at once, which must not look like a peak. */
+/**
+ * Spreads a sample over all periods that it covers. A node that has missed a measurement reports several periods at
+ * once, which must not look like a peak.
+ */
 function spread(periods: Periods, slot: number, span: Span, { stable, canary }: Sides): void {
   const count = Math.max(1, Math.round((span.until - span.from) / SAMPLE_EVERY));
   const part = { stable: scaled(stable, 1 / count), canary: scaled(canary, 1 / count) };

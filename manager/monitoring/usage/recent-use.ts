@@ -1,8 +1,11 @@
 /**
- * What nodes and tasks have used in the last 15 minutes, in the leader's memory.
+ * The resource usage of nodes and tasks in the last 15 minutes, in the leader's memory. A frame is one sample of a
+ * node, and a slot is the number of a sampling period.
  *
- * Owns: the samples. Watches: what the dispatcher passes on. Writes: nothing; it tells its listeners each minute's sums.
- * Never: believes a node about a task of another one, or keeps more than one sample of a node for each period.
+ * Owns: the samples.
+ * Watches: the samples that the dispatcher passes on.
+ * Writes: nothing; it emits each minute's sums to its listeners.
+ * Never: accepts a node's sample of another node's task, or keeps more than one sample of a node for each period.
  */
 import { MINUTE, sleep, type Cancel, type Clock, type Millis } from '../../../lib/clock.js';
 import { eachInSteps, inSlices } from '../../../lib/slices.js';
@@ -18,11 +21,14 @@ import { MinuteSums, type Minute } from './minute.js';
 import { RecentRequests } from './recent-requests.js';
 
 const WINDOW: Millis = 15 * MINUTE;
-/** An older sample does not describe the present. Two may be lost. */
+/** An older sample does not describe the current usage. This allows for two lost samples. */
 const FRESH: Millis = 3.5 * SAMPLE_EVERY;
 /** Time for the samples of a minute to arrive after its end. */
 const LATE: Millis = 15_000;
-/** A new leader tells the minutes that began this long before it. With SAMPLES_RETURN, it is below SAMPLES_KEPT. */
+/**
+ * A new leader emits the minutes that began up to this long before its term. This plus SAMPLES_RETURN is below
+ * SAMPLES_KEPT, so agents still have those samples.
+ */
 const REPEATED: Millis = 140_000;
 
 export type TaskPlace = Pick<Task, 'id' | 'node_id'>;
@@ -30,7 +36,7 @@ export type TaskPlace = Pick<Task, 'id' | 'node_id'>;
 interface Track {
   /** Oldest first. */
   frames: Frame[];
-  /** When the last one was measured. */
+  /** When the last frame was measured. */
   at: Millis;
 }
 
@@ -66,7 +72,7 @@ export class RecentUse implements LeaderLoop {
     return Promise.resolve();
   }
 
-  /** Keeps a sample that has passed sample-check.ts, unless it has one of that period or a later one. */
+  /** Keeps a sample that has passed sample-check.ts, unless the node has one of that period or a later one. */
   take(nodeId: string, { age, host, tasks, requests, sent_at = 0 }: Sample): void {
     this.clocks?.note(nodeId, sent_at);
     if (age > WINDOW) return;
@@ -115,7 +121,7 @@ export class RecentUse implements LeaderLoop {
 
   /**
    * Calls `listener` with each minute that has samples, in order, 15 s after its end. A new leader begins about two
-   * minutes before its term, so it may tell a minute that the one before has told too.
+   * minutes before its term, so it may emit a minute that the previous leader has emitted too.
    */
   onMinute(listener: (minute: Minute) => void): Cancel {
     this.#listeners.add(listener);
@@ -175,8 +181,9 @@ export class RecentUse implements LeaderLoop {
 }
 
 /**
- * Returns the period of a sample. Those of a node that measures at the border of two would fall now into one, now into
- * the other. So a sample follows the one before, as long as that puts it less than half a period off.
+ * Returns the period of a sample. If a node measures near the border of two periods, its samples would fall sometimes
+ * into one, and sometimes into the other. So a sample's period follows from the previous sample's, as long as that is
+ * less than half a period off.
  */
 function slotOf(at: Millis, before: { slot: number; at: Millis } | undefined): number {
   const exact = at / SAMPLE_EVERY;

@@ -1,6 +1,7 @@
 /**
- * What is assigned, kept up to date by events, so that no decision has to walk over all tasks or parse all subnets. A
- * new leader loads the same table from the store. Only the positions from which searches continue are lost.
+ * An index of all assigned addresses, subnets and VXLAN ids. It is kept up to date by events, so that the allocator
+ * never has to walk over all tasks or parse all subnets. A new leader loads the same table from the store. Only the
+ * positions from which searches continue are lost.
  */
 import type { Block } from '../../../lib/ip.js';
 import { eachInSteps, type Steps } from '../../../lib/slices.js';
@@ -11,24 +12,33 @@ import { hostAddressesOf } from '../../rules/networks/node-addresses.js';
 import { Pool } from '../../rules/networks/pool.js';
 import type { StoreEvent, StoreView } from '../../store/types.js';
 
-/** What one object has: a network, and an address or a range in it. */
+/** An address, or a range of addresses, that an object has in a network. */
 type Holding = readonly [networkId: string, address: string];
 
 export class AddressTable {
   /** The pools of each usable network, IPv4 first. */
   readonly #pools = new Map<string, readonly Pool[]>();
-  /** By the id of a network: what it has if it is usable, or else what it requests. */
+  /**
+   * By network id: the subnets and VXLAN id that a usable network has. `requested` has those that the other networks
+   * ask for.
+   */
   readonly taken = new Map<string, Taken>();
   readonly requested = new Map<string, Taken>();
   /** By the id of a node: its addresses outside the cluster. */
   readonly hosts = new Map<string, readonly Block[]>();
-  /** The ingress network and its extensions, and the usable networks in which nodes get ranges. */
+  /**
+   * The networks of the routing mesh: the ingress network and its extensions. `attachable` has the usable networks in
+   * which nodes get ranges.
+   */
   readonly mesh = new Map<string, Network>();
   readonly attachable = new Set<string>();
   /** The last VXLAN network identifier that was assigned, and the last subnet that was cut from the cluster's pools. */
   lastVni = 0;
   lastSubnet = '';
-  /** Takes in what was stored when the table was made, and the events since. Until it is done, nothing may be read. */
+  /**
+   * Loads what was stored when the table was created, and then the events since. Until these steps are done, nothing
+   * may be read.
+   */
   readonly loading: Steps;
   #backlog: StoreEvent[] | undefined = [];
 
@@ -52,7 +62,7 @@ export class AddressTable {
   *#load(networks: Network[], nodes: Node[], services: Service[], tasks: Task[]): Steps {
     const byAge = networks.sort((a, b) => Number(a.created_at > b.created_at) - Number(a.created_at < b.created_at));
     yield* eachInSteps(byAge, (network) => this.#putNetwork(network));
-    // In each network, the search continues after the addresses of the youngest object.
+    // In each network, the search continues after the addresses of the newest object.
     const youngest = new Map<string, string>();
     const load = ({ created_at: time }: { created_at: string }, holdings: readonly Holding[]): void => {
       this.#count(holdings, 1);
@@ -68,7 +78,7 @@ export class AddressTable {
     });
     yield* eachInSteps(services, (service) => load(service, ofService(service)));
     yield* eachInSteps(tasks, (task) => load(task, ofTask(task)));
-    // The list may grow in each pause.
+    // The backlog may grow at each yield.
     for (const event of this.#backlog ?? []) {
       this.#apply(event);
       yield;
@@ -123,7 +133,10 @@ export class AddressTable {
   }
 }
 
-/** Returns the network's subnet if the search for the next one continues after it. */
+/**
+ * Returns the network's subnet if it was taken from the cluster's pools, so that the search for the next one continues
+ * after it.
+ */
 export function cutSubnet({ spec, state }: Pick<Network, 'spec' | 'state'>): string | undefined {
   const subnet = state?.ipam[0]?.subnet;
   return spec.ingress || spec.ipam?.configs.some((config) => config.subnet === subnet) ? undefined : subnet;

@@ -1,11 +1,20 @@
-/** The objects that the allocator must check, and those that wait until something becomes free. */
+/**
+ * The allocator's work queue: the objects that are due for a check, and those that wait until a resource (an address, a
+ * port or a subnet) becomes free.
+ */
 import { KINDS, type Allocations, type Due, type DueKind } from './decide.js';
 import type { Draft } from './draft.js';
 import { firstOf, Waiting, type Awaited } from './waiting.js';
 
-/** One decision checks this many objects at most, so that it holds the thread for a few milliseconds. */
+/**
+ * One pass of the allocator checks this many objects at most, so that it blocks the event loop for only a few
+ * milliseconds.
+ */
 const BATCH = 200;
-/** A network counts as this many: its subnet is compared with those of all others, and with all nodes' addresses. */
+/**
+ * A network counts as this many objects: its subnet is compared with those of all others, and with all nodes'
+ * addresses.
+ */
 const NETWORK_WEIGHT = 100;
 
 const perKind = <T>(make: (kind: DueKind) => T): Record<DueKind, T> => ({
@@ -18,9 +27,9 @@ const perKind = <T>(make: (kind: DueKind) => T): Record<DueKind, T> => ({
 export class Agenda {
   readonly #due = perKind(() => new Set<string>());
   readonly #waiting = perKind(() => new Waiting());
-  /** Where addresses have become free, and somebody may still wait for them. */
+  /** The networks in which addresses have become free, and for which objects may still wait. */
   readonly #freed = new Set<Awaited>();
-  /** See Allocations. */
+  /** Attachable networks that have no address range left for another node. */
   readonly #crowded = new Set<string>();
 
   get isEmpty(): boolean {
@@ -36,12 +45,12 @@ export class Agenda {
   wait(kind: DueKind, id: string, awaited: readonly Awaited[]): void {
     this.#waiting[kind].set(id, awaited);
   }
-  /** Notes the outcome of a decision that had nothing left to write. */
+  /** Records what the objects of a pass wait for, after the pass had nothing left to write. */
   settle({ short, crowded }: Allocations): void {
     for (const { kind, id, awaited } of short) this.wait(kind, id, awaited);
     for (const id of crowded) this.#crowded.add(id);
   }
-  /** Makes the objects due that have waited longest for this. Returns their number. */
+  /** Makes the objects due that have waited longest for this resource. Returns their number. */
   wake(what: Awaited, most = Infinity): number {
     let count = 0;
     for (const kind of KINDS) {
@@ -51,13 +60,12 @@ export class Agenda {
     }
     return count;
   }
-  /** Notes that addresses have become free. */
   free(what: Awaited): void {
     this.#freed.add(what);
   }
   /**
-   * Wakes as many objects as there are free addresses. A woken object may not take one after all, so this continues until
-   * no address or no object is left. `nodes`: the ids of all.
+   * Wakes as many objects as there are free addresses. A woken object may not take one after all, so this continues
+   * until no address or no object is left. When a range becomes free in a network that had none, all nodes are due.
    */
   offerFreed(draft: Draft, nodes: () => Iterable<string>): void {
     for (const what of this.#freed) {
@@ -68,12 +76,11 @@ export class Agenda {
       if (this.wake(what, draft.roomFor(what)) === 0) this.#freed.delete(what);
     }
   }
-  /** Forgets a removed network. */
   forget(networkId: string): void {
     this.#crowded.delete(networkId);
     this.wait('networks', networkId, []);
   }
-  /** Removes and returns the objects of the next decision. */
+  /** Removes and returns the objects of the next pass. */
   next(): Due {
     let left = BATCH;
     return perKind((kind) => {

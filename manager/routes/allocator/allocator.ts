@@ -43,7 +43,7 @@ export class Allocator extends KeyedLoop {
     this.#table = new AddressTable(options.store.view);
   }
 
-  /** Makes one decision. */
+  /** Allocates for one batch of objects. */
   protected async reconcile(): Promise<void> {
     const { store, clock } = this.options;
     while (!this.#table.isLoaded) await inSlices(this.#table.loading, clock);
@@ -57,13 +57,13 @@ export class Allocator extends KeyedLoop {
       // Level-triggered: another run finds what did not fit, or what depends on the values that were just assigned.
       if ((await this.#give(due)) > 0) this.#agenda.addAll({ ...due, tasks: due.tasks.filter(stillWaits) });
     } catch (error) {
-      this.#agenda.addAll(due); // the loop runs again after a pause
+      this.#agenda.addAll(due); // the loop retries after a delay
       throw error;
     }
     this.#enqueueIfDue();
   }
   /**
-   * Returns how many changes were written. If the store refuses them, it tries them in halves, so that one object does
+   * Returns how many changes were written. If the store refuses them, retries them in halves, so that one object does
    * not block the others.
    */
   async #give(due: Due): Promise<number> {
@@ -75,7 +75,7 @@ export class Allocator extends KeyedLoop {
         if (!this.#table.isLoaded) return [];
         const decided = allocate({ view, now: clock.now(), newId: () => newId(random) }, this.#table, due);
         written = decided.changes.length;
-        // In the same turn, so that everything freed from here on is noticed.
+        // Synchronously with the decision, so that everything freed from here on is noticed.
         if (written === 0) this.#agenda.settle(decided);
         return decided.changes;
       });
@@ -111,8 +111,8 @@ export class Allocator extends KeyedLoop {
 
   protected readonly watches: Watches = {
     cluster: () => {
-      this.#agenda.wake(SUBNETS); // it may have other pools
-      this.enqueue(EVERYTHING); // it may lack the mesh's network
+      this.#agenda.wake(SUBNETS); // its address pools may have changed
+      this.enqueue(EVERYTHING); // it may lack the ingress network
     },
     network: (event) => this.#take(event, () => this.#noteNetwork(event)),
     node: (event) => this.#take(event, () => this.#noteNode(event)),
@@ -137,7 +137,7 @@ export class Allocator extends KeyedLoop {
       agenda.wake(SUBNETS);
     } else if (!isUsable(network)) return agenda.add('networks', [id]);
     agenda.add('services', idsOf(view.services.byNetwork(id)));
-    // A service that publishes ports has an address in the mesh without naming its network.
+    // A service that publishes ports has an address in the ingress network without naming that network.
     if (spec.ingress) agenda.add('services', idsOf([...view.services.values()].filter((one) => usesMesh(one.spec))));
     if (spec.ingress || spec.attachable) agenda.add('nodes', idsOf(view.nodes.values()));
   }
@@ -145,7 +145,7 @@ export class Allocator extends KeyedLoop {
     const { object: node } = event;
     if (event.action === 'remove') {
       this.#agenda.wait('nodes', node.id, []);
-      this.#agenda.wake(SUBNETS); // its address was in the way
+      this.#agenda.wake(SUBNETS); // its address may have blocked a subnet
     } else if (
       event.action === 'create' ||
       isDetached(event.old, node) ||
@@ -158,7 +158,7 @@ export class Allocator extends KeyedLoop {
     for (const what of [PORTS, A_CHANGE]) this.#agenda.wake(what); // it may have given up a port
     if (event.action === 'update' && !changesEndpoint(event.old, event.object)) return;
     this.#agenda.add('services', [id]);
-    this.#agenda.wake(id); // its tasks
+    this.#agenda.wake(id); // its waiting tasks
   }
   #noteTask(event: EventOf<'task'>): void {
     const { object: task } = event;

@@ -1,4 +1,7 @@
-/** One decision of the allocator: what to write, given the store, the table, and the ids of the objects to check. */
+/**
+ * One pass of the allocator: computes what to write, given the store, the table of assigned addresses, and the ids of
+ * the objects to check.
+ */
 import type { Millis } from '../../../lib/clock.js';
 import { hostSubnetsOf } from '../../../model/network/host-subnets.js';
 import { isUsable } from '../../../model/network/needs.js';
@@ -16,7 +19,7 @@ import { endpointOf, isReady } from './services.js';
 import { allocated, isWaiting } from './tasks.js';
 import { SUBNETS, type Awaited } from './waiting.js';
 
-/** In the order of a decision. Each kind uses what the kinds before it were given in earlier decisions. */
+/** In the order of a pass. Each kind uses what the kinds before it were given in earlier passes. */
 export const KINDS = ['networks', 'nodes', 'services', 'tasks'] as const;
 export type DueKind = (typeof KINDS)[number];
 /** Ids of the objects to check. */
@@ -26,7 +29,10 @@ export interface Allocations {
   changes: StoreChange[];
   /** Objects that did not get everything they need. */
   short: { kind: DueKind; id: string; awaited: Awaited[] }[];
-  /** Attachable networks without a range for another node. Too many nodes may wait for these to name them. */
+  /**
+   * Attachable networks that have no address range left for another node. The waiting nodes are not listed in
+   * `blocked`, since there may be too many.
+   */
   crowded: string[];
 }
 
@@ -96,7 +102,10 @@ class Decision implements Allocations {
     this.crowded = shares.crowded;
   }
 
-  /** Services that give something up are written first, since another service may get it in the same transaction. */
+  /**
+   * Services that release an address or a port are written first, since another service may get it in the same
+   * transaction.
+   */
   checkServices(ids: readonly string[]): void {
     const search = new PortSearch(this.#view);
     const others: StoreChange[] = [];

@@ -1,4 +1,8 @@
-/** The addresses that one decision takes. The table itself does not change, since the decision may be repeated. */
+/**
+ * The addresses that one pass of the allocator takes tentatively. The table of assigned addresses does not change until
+ * the pass is committed, since the pass may be repeated. The "mesh" is the ingress network and its extensions, which
+ * add addresses to it.
+ */
 import { howToMakeRoom } from '../../../model/network/room.js';
 import type { Network } from '../../../proto/types.js';
 import type { Pool } from '../../rules/networks/pool.js';
@@ -8,7 +12,7 @@ import { addressesIn, MESH, type Awaited, type Shortage } from './waiting.js';
 /** An extension that is being removed gives out no more addresses. */
 export const isClosed = ({ spec, pending_delete }: Network): boolean => spec.extension && pending_delete;
 
-/** A search that passes each address of a pool once. */
+/** A search that visits each address of a pool once. */
 class Search {
   readonly taken = new Set<number>();
   readonly #free: Iterator<number, undefined>;
@@ -64,8 +68,8 @@ export class Draft {
     return pool.rangeAt(first);
   }
   /**
-   * Returns the ingress network, or its extension with the most free addresses if that has more. There a freed address
-   * rests longest. Undefined if there is no ingress network.
+   * Returns the ingress network, or its extension with the most free addresses if that has more. There, a freed address
+   * stays unused longest. Undefined if there is no ingress network.
    */
   roomiestOfMesh(): string | undefined {
     const rank = ({ id, spec }: Network): number => this.#roomIn(id) + (spec.extension ? 0 : 0.5);

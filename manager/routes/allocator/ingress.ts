@@ -15,8 +15,9 @@ function ingressNetwork(id: string, ipv6_enabled: boolean): Network {
 const created = (object: Network): StoreChange => ({ action: 'create', kind: 'network', object });
 
 /**
- * Returns the first objects of a new cluster: the cluster itself, and the network of the routing mesh. With `founder`,
- * the addresses that the first host uses, its subnet is chosen here: the allocator runs before that node has reported.
+ * Returns the first objects of a new cluster: the cluster itself, and the network of the routing mesh. `founder` has
+ * the addresses that the first host uses. If it is given, the network's subnet is chosen here, since the allocator
+ * would run before that node has reported them.
  */
 export function clusterWithIngress(
   cluster: Cluster,
@@ -31,8 +32,8 @@ export function clusterWithIngress(
 }
 
 /**
- * Creates the mesh's network, once, in a cluster that is older than the mesh. If a user removes the network, it is not
- * created again.
+ * Creates the ingress network, once, in a cluster from a version without the routing mesh. If a user removes the
+ * network, it is not created again.
  */
 export function ingressChanges(view: StoreView, newNetworkId: () => string): StoreChange[] {
   const cluster = view.cluster();

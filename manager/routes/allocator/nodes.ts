@@ -1,6 +1,7 @@
 /**
- * What a node gets: its own address in the mesh, a part in each extension of the mesh's network, and in each attachable
- * network a range from which its engine assigns addresses.
+ * Allocates a node's network attachments: its own address in the mesh (the ingress network, and the extensions that add
+ * addresses to it), a membership in each extension, and in each attachable network a range from which its engine
+ * assigns addresses.
  */
 import { EXTENSIONS_LEVEL } from '../../../model/features/table.js';
 import { isUsable } from '../../../model/network/needs.js';
@@ -11,10 +12,10 @@ import type { AddressTable } from './address-table.js';
 import { isClosed, type Draft } from './draft.js';
 import type { Awaited } from './waiting.js';
 
-/** An older node would take an extension for the ingress network itself. */
+/** An older node would mistake an extension for the ingress network itself. */
 export const knowsExtensions = (node: Node): boolean => nodeLevel(node) >= EXTENSIONS_LEVEL;
 
-/** Hands out to the nodes of one decision. */
+/** An instance serves the nodes of one pass of the allocator. */
 export class NodeShares {
   readonly #view: StoreView;
   readonly #table: AddressTable;
@@ -33,7 +34,7 @@ export class NodeShares {
       else this.crowded.push(id);
   }
 
-  /** `awaited`: the networks of the mesh that it may join, if none has an address left for it. */
+  /** `awaited`: the networks of the mesh that the node may join, if none has an address left for it. */
   attachmentsFor(node: Node): { attachments: NetworkAttachment[]; awaited: Awaited[] } {
     const mayJoin = (network: Network | undefined): boolean =>
       network !== undefined && isUsable(network) && (!network.spec.extension || knowsExtensions(node));

@@ -1,4 +1,4 @@
-/** Chooses the published ports that specifications leave open. */
+/** Chooses the published port where a specification names none. */
 import type { PortConfig } from '../../../proto/types.js';
 import { reservedPorts } from '../../rules/networks/reserved-ports.js';
 import { portKey } from '../../store/ports.js';
@@ -13,17 +13,17 @@ export const NO_PORT_LEFT: Shortage = {
   message: `published ports ${PORT_FIRST} to ${PORT_LAST} are all in use`,
 };
 
-/** The search of one decision. It passes each port once. */
+/** An instance serves one pass of the allocator, and visits each port once. */
 export class PortSearch {
   readonly #view: StoreView;
-  /** By protocol: the port at which it continues. */
+  /** By protocol: the port at which the search continues. */
   readonly #next = new Map<string, number>();
   #reserved: ReadonlyMap<string, string> | undefined;
 
   constructor(view: StoreView) {
     this.#view = view;
   }
-  /** Returns `wanted` with the lowest free port, or undefined if there is none. */
+  /** Returns `requested` with the lowest free port, or undefined if there is none. */
   take(wanted: PortConfig): PortConfig | undefined {
     this.#reserved ??= reservedPorts(this.#view);
     for (let number = this.#next.get(wanted.protocol) ?? PORT_FIRST; number <= PORT_LAST; number++) {

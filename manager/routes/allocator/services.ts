@@ -1,6 +1,6 @@
 /**
- * What a service gets: a virtual address in each of its networks, and in the mesh's if it publishes ports; and the
- * published ports that its specification leaves open.
+ * Allocates a service's endpoint: a virtual IP in each of its networks, and in the ingress network if it publishes
+ * ports; and the published ports that its specification does not name.
  */
 import { must } from '../../../lib/assert.js';
 import {
@@ -58,7 +58,7 @@ function virtualIpsFor(
   if (!hasVirtualIps(service.spec.endpoint_spec)) return [];
   const old = service.endpoint?.virtual_ips ?? [];
   const isOfMesh = (id: string): boolean => view.networks.get(id)?.spec.ingress ?? false;
-  // Clients of the Docker API find services by their address in the mesh's network. Nothing answers there, and no task
+  // Clients of the Docker API find services by their address in the ingress network. Nothing answers there, and no task
   // waits for it.
   const mesh = old.find(({ network_id }) => isOfMesh(network_id))?.network_id ?? draft.roomiestOfMesh();
   const wanted = [...(mesh !== undefined && usesMesh(service.spec) ? [mesh] : []), ...networkIds(service.spec)];
@@ -88,7 +88,7 @@ function hasTaskIn({ id }: Service, networkId: string, view: StoreView): boolean
   return false;
 }
 
-/** A port that was chosen once stays. */
+/** A port that was allocated once is kept. */
 function portsFor(service: Service, view: StoreView, search: PortSearch, shortages: Shortage[]): PortConfig[] {
   const known = (service.endpoint?.ports ?? []).filter(isMeshPort);
   return portsOf(service.spec).map((wanted) => {

@@ -1,4 +1,4 @@
-/** What a task gets while it is `new`: an address in each of its networks, all of them or none. */
+/** Allocates the addresses of a task in the state `new`: one in each of its networks, all of them or none. */
 import { must } from '../../../lib/assert.js';
 import { rfc3339 } from '../../../lib/clock.js';
 import { hasAddresses, isInMesh, isUsable, storedNetworks } from '../../../model/network/needs.js';
@@ -8,22 +8,21 @@ import { waitingStatus, type Moment } from '../../rules/tasks/plan.js';
 import type { Draft } from './draft.js';
 import { addressesIn, MESH, type Awaited } from './waiting.js';
 
-/** Whether the task waits for addresses. */
 export function isWaiting(task: Task): boolean {
   const { desired_state: desired, status } = task;
   return status.state === 'new' && (desired === 'ready' || desired === 'running') && !hasAddresses(task);
 }
 
 export interface TaskAllocation {
-  /** With its addresses, or with the reason why it has none. Undefined if nothing changes. */
+  /** The task with its addresses, or with the reason why it has none. Undefined if nothing changes. */
   task: Task | undefined;
-  /** What it waits for, if it gets no addresses. */
+  /** What the task waits for, if it gets no addresses. */
   awaited: Awaited[];
 }
 
 /**
- * Decides about a task that `isWaiting`. `endpointOf`: whether the service's endpoint is complete, and the shortage
- * that prevents that.
+ * For a task that `needsAddresses`. `getEndpointState` returns whether the service's endpoint is complete, and the
+ * shortage that prevents that.
  */
 export function allocated(
   task: Task,
@@ -32,7 +31,7 @@ export function allocated(
   endpointOf: (service: Service) => { isReady: boolean; shortage: string },
 ): TaskAllocation {
   const service = view.services.get(task.service_id);
-  // Without a message, it waits for something that will happen anyway.
+  // Without a message, the task waits for something that will happen anyway.
   const waits = (awaited: Awaited[], message = ''): TaskAllocation => ({
     task: message === '' ? undefined : told(task, message),
     awaited: [task.service_id, ...awaited],
@@ -73,7 +72,7 @@ export function allocated(
 const needsOnlyAddresses = ({ status, spec, run }: Task): boolean =>
   taskReason(status) === 'awaits_addresses' && spec.network_owner === '' && !run;
 
-/** Returns the networks of the task's specification, followed by the mesh's. */
+/** Returns the networks of the task's specification, followed by the ingress network or an extension of it. */
 function attachmentsOf(task: Task, draft: Draft): NetworkAttachmentConfig[] {
   const wanted = storedNetworks(task.spec);
   if (!isInMesh(task)) return wanted;

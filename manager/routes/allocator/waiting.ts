@@ -1,4 +1,7 @@
-/** Objects that lack something, by what they wait for. So what becomes free wakes only those that can use it. */
+/**
+ * The objects for which the allocator lacks a resource, indexed by what they wait for. So a resource that becomes free
+ * wakes only the objects that can use it.
+ */
 import type { Network } from '../../../proto/types.js';
 
 /** The id of a network for its addresses, that of a service for its endpoint, or one of the constants. */
@@ -33,7 +36,7 @@ export class Waiting {
     else this.#awaited.delete(id);
     for (const what of awaited) this.#ids.set(what, (this.#ids.get(what) ?? new Set<string>()).add(id));
   }
-  /** Removes and returns those that have waited longest for this. */
+  /** Removes and returns the ids that have waited longest for this resource. */
   wake(what: Awaited, most: number): string[] {
     const woken = firstOf(this.#ids.get(what) ?? [], most);
     for (const id of woken) this.set(id, []);

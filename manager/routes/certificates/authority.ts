@@ -1,4 +1,4 @@
-/** What the leader needs of an ACME authority. */
+/** The interface through which the leader uses an ACME certificate authority. */
 import type { Millis } from '../../../lib/clock.js';
 import type { AcmeSettings } from '../../../proto/gen/swarm/v1/AcmeSettings.js';
 import type { Issuer } from '../../../proto/types.js';
@@ -16,7 +16,7 @@ export type OrderState =
   | { is: 'invalid'; problem: string };
 
 export interface Advice {
-  /** When to renew. */
+  /** The window in which the authority suggests a renewal (RFC 9773). */
   start: Millis;
   end: Millis;
   askAt: Millis | undefined;
@@ -29,7 +29,7 @@ export interface Authority {
   /** Returns the URL of a new order. */
   place(account: Account, order: { host: string; profile: string; replaces: string }): Promise<string>;
   read(account: Account, url: string, type: ChallengeType): Promise<OrderState>;
-  /** Both return the time before which the authority wants no question about the order. */
+  /** Like `finalize`, returns the time before which the order must not be polled. */
   validate(account: Account, url: string): Promise<Millis | undefined>;
   finalize(account: Account, url: string, csr: Uint8Array): Promise<Millis | undefined>;
   /** Returns the chain as PEM. */
@@ -42,8 +42,8 @@ export type Connect = (settings: AcmeSettings, signal: AbortSignal) => Promise<A
 
 /**
  * - `unavailable`, `no_account`: no name can get a certificate now.
- * - `postponed`: a limit, or a fault of the authority. The same request may succeed later.
- * - `refused`: it will not.
+ * - `postponed`: a rate limit, or a fault of the authority. The same request may succeed later.
+ * - `refused`: the same request would fail again.
  */
 export type FailureKind = 'unavailable' | 'no_account' | 'postponed' | 'refused';
 

@@ -1,9 +1,12 @@
 /**
- * Gets one certificate for each routed host, and renews it. Its keys are the hosts.
+ * The leader's loop that gets one TLS certificate for each routed host, and renews it. Its keys are the hosts.
+ * next-step.ts decides each step, and this loop carries it out. In the stored records, an issuer is an account at an
+ * ACME authority or the cluster's own CA, a `proof` is the TXT record of a DNS-01 challenge, and a `setback` is the
+ * last failure with its backoff.
  *
  * - Owns: certificates of sites, issuers, and the TXT records of their challenges.
  * - Watches: the routes of services, and the cluster's settings for ACME.
- * - Never: contacts an authority for which no route asks; sends a request whose step is not stored.
+ * - Never: contacts an authority that no route asks for; sends a request whose step is not stored.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { HOUR, parseTime, type Millis } from '../../../lib/clock.js';
@@ -42,7 +45,7 @@ export class CertificateLoop extends KeyedLoop<Options> {
   protected override readonly concurrency = 64;
   readonly #proofs = new Proofs(this.options);
   readonly #selfChecks = new SelfChecks(this.options, this.#proofs);
-  /** By directory. */
+  /** One for each issuer, by the URL of its ACME directory. */
   readonly #mutexes = new Map<string, Mutex>();
   #authority: { digest: string; client: Promise<Authority> } | undefined;
 
@@ -79,7 +82,7 @@ export class CertificateLoop extends KeyedLoop<Options> {
     for (;;) {
       const step = this.#decide(host);
       if (step.do === 'rest') return;
-      // Timers do not follow a wall clock that is set, or a machine that sleeps.
+      // Checks at least hourly, since timers do not follow a wall clock that is set, or a machine that sleeps.
       if (step.do === 'wait') return this.enqueueAfter(host, Math.min(step.until - this.options.clock.now(), HOUR));
       const pause = await this.#exclusively(host, step);
       if (pause !== undefined) return this.enqueueAfter(host, pause);
@@ -97,7 +100,10 @@ export class CertificateLoop extends KeyedLoop<Options> {
     return nextStep({ record, config, issuer, former, seen: this.#selfChecks.seen(host), now: clock.now() });
   }
 
-  /** Steps that change an issuer, or need much CPU, run one at a time. By its turn, a step may be needless. */
+  /**
+   * Steps that change an issuer, or need much CPU, run one at a time. Such a step is decided again once it has the
+   * lock, since it may no longer be needed.
+   */
   #exclusively(host: string, step: Work): Promise<Millis | undefined> {
     if (step.do !== 'create_issuer' && step.do !== 'register' && step.do !== 'begin' && step.do !== 'sign')
       return this.#carryOut(step);
@@ -109,7 +115,7 @@ export class CertificateLoop extends KeyedLoop<Options> {
     });
   }
 
-  /** Returns a pause if the next step must not follow at once. */
+  /** Returns a delay if the next step must not follow at once. */
   async #carryOut(step: Work): Promise<Millis | undefined> {
     const { pause, ...writes } = await this.#outcomeOf(step);
     this.jobs.signal.throwIfAborted();
@@ -169,7 +175,7 @@ export class CertificateLoop extends KeyedLoop<Options> {
     return record ? { record } : { pause: pauseAfter(clock.now() - parseTime(step.order.since)) };
   }
 
-  /** A record that stays behind does no harm, so it holds up nothing. */
+  /** A TXT record that cannot be removed does no harm, so a failure blocks nothing. */
   async #withoutProof({ record, proof }: StepOf<'remove_proof'>): Promise<SiteCertificate> {
     const failure = await this.#proofs.remove(proof, this.jobs.signal);
     if (failure && proof.is_written)
@@ -177,13 +183,13 @@ export class CertificateLoop extends KeyedLoop<Options> {
         { name: proof.name, reason: failure.message },
         'cannot remove the TXT record of a challenge',
       );
-    // An order that outlasts its route continues if that returns, and then needs its record again.
+    // An order that outlasts its route continues if the route returns, and then needs its TXT record again.
     const { order } = record;
     const isNeeded = order?.step === 'publishing' || (order?.step === 'validating' && !order.is_accepted);
     return { ...record, proof: null, order: isNeeded ? { ...order, step: 'placed' } : order };
   }
 
-  /** Of the names that meet the same outage, only the first counts it. */
+  /** Of the hosts that run into the same outage of the authority, only the first records it. */
   #afterOutage({ config, issuer: used }: Job, error: unknown): Writes {
     if (!(error instanceof AuthorityFailure)) throw error;
     const now = this.options.clock.now();
@@ -194,7 +200,7 @@ export class CertificateLoop extends KeyedLoop<Options> {
     return { issuer: { ...issuer, setback, ...(error.kind === 'no_account' && { account_url: '' }) } };
   }
 
-  /** Without advice, the certificate is renewed as planned. */
+  /** Asks the authority when to renew. Without advice, the certificate is renewed as planned. */
   async #advised({ record, config, issued }: StepOf<'ask_advice'>): Promise<SiteCertificate> {
     const { clock, random, log } = this.options;
     try {

@@ -1,4 +1,7 @@
-/** A certificate that has arrived, and the time of its renewal. */
+/**
+ * Builds the stored form of an issued certificate, and plans its renewal. "Advice" is the renewal window that an ACME
+ * authority suggests (RFC 9773).
+ */
 import { DAY, HOUR, MINUTE, parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import type { Random } from '../../../lib/random.js';
 import type { SitePem } from '../../../model/route/certificate-pem.js';
@@ -29,11 +32,17 @@ export function issuedFrom(
   };
 }
 
-/** No issuer has signed it, so it is due at once. */
+/**
+ * Keeps a user's own certificate after its route has switched to an issuer. No issuer has signed it, so it is due for
+ * renewal at once.
+ */
 export const inherited = (site: SitePem): IssuedCertificate =>
   issuedFrom(site, { key: site.pem.slice(site.chain.length), issuer_id: '', profile: '' });
 
-/** RFC 9773, section 4.1: the id of the issuer's key, and the serial number as in DER. */
+/**
+ * Adds the id by which advice is requested (RFC 9773, section 4.1): the id of the issuer's key, and the serial number
+ * as in DER.
+ */
 export function expectingAdvice(issued: IssuedCertificate, { leaf }: SitePem, now: Millis): IssuedCertificate {
   const keyId = new X509Certificate(leaf.raw).getExtension(AuthorityKeyIdentifierExtension)?.keyId;
   if (keyId === undefined) return issued;
@@ -56,7 +65,10 @@ export const askingAgain = (issued: IssuedCertificate, askAt: Millis | undefined
   advice_at: rfc3339(Math.min(Math.max(askAt ?? now + ADVICE_EVERY, now + MINUTE), now + DAY)),
 });
 
-/** Draws a time in the window, unless the present one lies there. No advice can make the certificate expire. */
+/**
+ * Picks a random renewal time in the suggested window, unless the planned time lies there already. The time is capped,
+ * so that no advice can let the certificate expire.
+ */
 export function withAdvice(issued: IssuedCertificate, advice: Advice, now: Millis, random: Random): IssuedCertificate {
   const { start, end, askAt } = advice;
   const asked = askingAgain(issued, askAt, now);

@@ -1,4 +1,4 @@
-/** What the routes and the cluster's settings ask for one host. */
+/** Finds the issuer that should sign a host's certificate, from its routes and the cluster's ACME settings. */
 import { directoryFor } from '../../../model/route/certificate-report.js';
 import { routesAt } from '../../../model/route/hosts.js';
 import type { AcmeSettings } from '../../../proto/gen/swarm/v1/AcmeSettings.js';

@@ -16,7 +16,10 @@ const COMMON_NAME_MAX = 64;
 
 export const newKey = async (): Promise<string> => privateKeyToPem((await generateKeys()).privateKey);
 
-/** The root of sites is not that of the nodes: those who trust it for websites give it no say in the cluster. */
+/**
+ * The internal root for sites is separate from that of the nodes, so that trusting it for websites has no effect on the
+ * cluster.
+ */
 export async function keysOfIssuer(
   config: IssuerConfig,
   clusterId: string,

@@ -1,4 +1,10 @@
-/** Decides what to do next for one host. */
+/**
+ * Decides the next step toward a valid TLS certificate for one host. Pure.
+ *
+ * Before it orders, the leader makes a self-check (the step `look`) of whether a validation would succeed. In the
+ * stored record, `proof` is the TXT record of a DNS-01 challenge, and `setback` is the last failure with its backoff.
+ * `setback.sight` is the digest of the self-check before a failed validation: a different result allows an early retry.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { DAY, HOUR, parseTime, type Millis } from '../../../lib/clock.js';
 import type { SitePem } from '../../../model/route/certificate-pem.js';
@@ -15,26 +21,26 @@ export interface Look {
   check: SelfCheck;
   /** The thumbprint of the account for which the check was made. */
   thumbprint: string;
-  /** The time of the first look. */
+  /** The time of the first check for this account. */
   since: Millis;
   staleAt: Millis;
 }
 
-/** What this leader has seen of the host. Another leader looks again. */
+/** What this leader has observed about the host. It is only in memory, so another leader checks again. */
 export interface Seen {
-  /** While a certificate is due. */
+  /** Set while a certificate is due. */
   look: Look | undefined;
-  /** While none is due: when to look up its addresses again. */
+  /** While no certificate is due: when to look up the host's addresses again. */
   resolveAt: Millis;
 }
 
 export interface Situation {
-  /** Without an id if none is stored. */
+  /** Has no id if none is stored yet. */
   record: SiteCertificate;
   config: IssuerConfig | undefined;
   /** The issuer that `config` names. */
   issuer: Issuer | undefined;
-  /** The user's own certificate that the host had until now. It is only looked for while the record has none. */
+  /** The user's own certificate that the host had until now. It is only looked up while the record has none. */
   former: SitePem | undefined;
   seen: Seen;
   now: Millis;
@@ -57,7 +63,10 @@ export type Step =
   | ({ do: 'continue'; order: CertificateOrder } & Job)
   | ({ do: 'ask_advice'; issued: IssuedCertificate } & Job);
 
-/** After this many failures, only a clear check ends the wait. Some names get new addresses all day. */
+/**
+ * After this many failures, only a fully successful self-check ends the backoff early. Some names get new addresses all
+ * day.
+ */
 const EARLY_TRIES_MAX = 10;
 
 const wait = (until: Millis): Step => ({ do: 'wait', until });
@@ -75,10 +84,10 @@ export function nextStep({ record, config, issuer, former, seen, now }: Situatio
   const job = { record, config, issuer };
   if (issued && fits(issued) && now < parseTime(issued.renew_at)) return whenValid(job, issued, seen, now);
   if (isInternal(config)) return { do: 'sign', ...job };
-  // An account stays bound to its external account, so another one needs another key.
+  // An ACME account stays bound to its external account, so a different external account needs a new key.
   if (config.eab_id !== '' && config.eab_id !== issuer.eab_id) return { do: 'create_issuer', config, issuer };
   if (now < retryAtOf(issuer.setback, config.digest)) return wait(retryAtOf(issuer.setback, config.digest));
-  // After a setback, this one request finds out for all names whether the authority is back.
+  // After a failure of the issuer, this one request finds out for all hosts whether the authority is back.
   if (issuer.account_url === '' || issuer.settings !== config.digest || issuer.setback)
     return { do: 'register', ...job };
   if (order && (!fits(order) || now > parseTime(order.since) + DAY))
@@ -86,7 +95,10 @@ export function nextStep({ record, config, issuer, former, seen, now }: Situatio
   return whenDue(job, seen, now);
 }
 
-/** A route may come back at once, with the next deploy. Then its order and its failures still count. */
+/**
+ * Keeps the record of a host without a route for a while. The route may come back with the next deploy, and then its
+ * order and its failures still count.
+ */
 function whenUnused(record: SiteCertificate, now: Millis): Step {
   if (record.id === '') return { do: 'rest' };
   const { issued, order, setback, updated_at: changed } = record;
@@ -119,7 +131,7 @@ function whenDue(job: Job, { look }: Seen, now: Millis): Step {
   const pollAt = order?.poll_at ? parseTime(order.poll_at) : 0;
   const quietUntil = Math.max(pollAt, isAboutAddresses ? 0 : retryAtOf(setback, config.digest));
   if (now < quietUntil) return wait(quietUntil);
-  // An order by DNS-01 does not depend on what the leader sees of the name.
+  // An order by DNS-01 does not depend on the self-check.
   if (order && (order.proof_name !== '' || order.step === 'validating' || order.step === 'finalizing'))
     return { do: 'continue', ...job, order };
 
@@ -136,12 +148,13 @@ function whenDue(job: Job, { look }: Seen, now: Millis): Step {
 function holdsOf({ record, config, issuer }: Job, { check, since }: Look): Hold[] {
   if (check.verdict === 'blocked') return [{ until: Infinity, why: '' }];
   const holds: Hold[] = [];
-  // Some routers answer by themselves when they are asked from within, so even such a name is tried now and then.
+  // Some routers answer by themselves to requests from inside their network, so even a doubtful name is tried now and
+  // then.
   if (check.verdict === 'doubtful')
     holds.push({ until: Math.max(since + HOUR, lastValidation(record, issuer) + DAY), why: '' });
   if (record.order) return holds;
   const { setback } = record;
-  // After a failure by DNS, HTTP waits. Otherwise the two would take turns without a pause.
+  // After a failure of DNS-01, HTTP-01 waits for the backoff. Otherwise the two would alternate without any delay.
   const mayBeEarly =
     check.proofName !== undefined ||
     (!setback?.by_dns && (check.digest === CLEAR || (setback?.count ?? 0) < EARLY_TRIES_MAX));

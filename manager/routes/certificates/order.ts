@@ -1,6 +1,8 @@
 /**
- * Takes an order one request further. The authority knows how far the order is, so each step begins by reading it. A
- * request that changes something there is sent only once the store has its step.
+ * Advances an ACME order by one request. The authority knows how far the order is, so each step begins by reading it. A
+ * request that changes something there is sent only once the store has its step. In the stored record, `proof` is the
+ * TXT record of a DNS-01 challenge, `setback` is the last failure, and `sight` is the digest of the leader's self-check
+ * before the order.
  */
 import { HOUR, MINUTE, parseTime, rfc3339, type Clock, type Millis } from '../../../lib/clock.js';
 import { someOf } from '../../../lib/some-of.js';
@@ -16,11 +18,14 @@ import type { Job } from './next-step.js';
 import { pauseOfName, setbackAfter, withExpense, type Failure } from './pace.js';
 import type { SelfCheck } from './self-check.js';
 
-/** For each step. */
+/** How long each step of an order may take. */
 const PATIENCE: Millis = HOUR;
-/** Some authorities ask for a day's pause, and have the certificate within minutes. */
+/** Caps Retry-After: some authorities ask for a day's delay, and have the certificate within minutes. */
 const POLL_MOST: Millis = 10 * MINUTE;
-/** How long a TXT record is awaited at a name server that lacks it, and if none answers. Then the authority judges. */
+/**
+ * How long to wait for a TXT record to reach all name servers: `seen` if they answer the leader, `unseen` if none does.
+ * After that, validation is requested anyway.
+ */
 const SPREAD = { seen: 10 * MINUTE, unseen: 2 * MINUTE };
 
 export interface Means {
@@ -73,8 +78,8 @@ export class OrderRun {
   }
 
   /**
-   * Returns the record to store, or undefined if the authority is at work. Throws the AuthorityFailures that concern
-   * all names.
+   * Returns the record to store, or undefined if the authority is still working. Throws the AuthorityFailures that
+   * concern all hosts.
    */
   async advance(): Promise<SiteCertificate | undefined> {
     try {
@@ -94,7 +99,8 @@ export class OrderRun {
       const url = await this.#authority.place(issuer, { host: record.host, profile, replaces });
       return this.#with({ step: 'placed', since: rfc3339(this.#clock.now()), url });
     } catch (error) {
-      // An earlier order may have named the same certificate, or the account is another one now.
+      // Retries without `replaces`: an earlier order may have named the same certificate, or the account may have
+      // changed.
       if (isAboutName(error) && error.kind === 'refused' && replaces !== '') return this.#with({ replaces: '' });
       throw error;
     }
@@ -125,7 +131,7 @@ export class OrderRun {
     return this.#with({ step: 'publishing', since: rfc3339(now) }, { proof });
   }
 
-  /** Writes the TXT record, and waits until the name servers have it: the authority looks only once. */
+  /** Writes the TXT record, and waits until the name servers have it: the authority checks only once. */
   async #publish(proof: DnsProof): Promise<SiteCertificate | undefined> {
     if (!proof.is_written) {
       const failure = await this.#proofs.add(proof, this.#signal);
@@ -151,12 +157,12 @@ export class OrderRun {
     return this.#with({ step: 'validating', since: rfc3339(now) }, { validations, ...rest });
   }
 
-  /** A validation that has succeeded counts against no limit. */
+  /** A successful validation counts against no rate limit, so its entry is removed. */
   #unspent(): Partial<SiteCertificate> {
     return this.#order.step === 'validating' ? { validations: this.#job.record.validations.slice(0, -1) } : {};
   }
 
-  /** A refusal does not end the order: the same request of the last leader may have arrived just before. */
+  /** A refusal does not end the order: the same request of the previous leader may have arrived just before. */
   async #ask(
     request: Promise<Millis | undefined>,
     done?: Partial<CertificateOrder>,

@@ -1,4 +1,8 @@
-/** How long the leader waits: after failures, and to stay within the limits of Let's Encrypt. */
+/**
+ * Backoff after failures, and rate limits that keep the leader within those of Let's Encrypt. A `Setback` is the stored
+ * last failure, with its count and retry time. An `Expense` is a stored use of a limit: a validation or an issued
+ * certificate.
+ */
 import { delayAfter } from '../../../lib/backoff.js';
 import { DAY, HOUR, MINUTE, parseTime, rfc3339, SECOND, type Millis } from '../../../lib/clock.js';
 import { lifetimeOf, validityOf } from '../../../model/route/certificate-times.js';
@@ -13,7 +17,7 @@ interface Limit {
 /** The authority allows 5 failures an hour, and counts each a little later than we do. */
 export const VALIDATIONS: Limit = { count: 4, within: 65 * MINUTE };
 const ISSUANCES: Limit = { count: 5, within: 7 * DAY };
-/** As at the authority, all may be used at once, and they come back one by one. */
+/** A token bucket, as at the authority: all orders may be used at once, and they come back one by one. */
 const ORDERS: Limit = { count: 300, within: 3 * HOUR };
 const ORDER_COST = ORDERS.within / ORDERS.count;
 
@@ -63,17 +67,17 @@ export const withOrderPaid = (issuer: Issuer, now: Millis): Issuer => ({
   orders_paid_at: rfc3339(Math.max(now, timeOrNever(issuer.orders_paid_at)) + ORDER_COST),
 });
 
-/** Keeps as many for each issuer as any limit counts. */
+/** Adds an expense. Keeps as many for each issuer as any limit counts. */
 export function withExpense(expenses: readonly Expense[], issuerId: string, now: Millis): Expense[] {
   const recent = expenses.filter(({ at }) => parseTime(at) > now - ISSUANCES.within);
   const own = [...recent.filter(({ issuer_id }) => issuer_id === issuerId), { issuer_id: issuerId, at: rfc3339(now) }];
   return [...recent.filter(({ issuer_id }) => issuer_id !== issuerId), ...own.slice(-ISSUANCES.count)];
 }
 
-/** Between two looks at something that has not changed for this long. */
+/** Returns the delay between two checks of something that has not changed for the time `waited`. */
 export const pauseAfter = (waited: Millis): Millis => Math.min(Math.max(waited / 10, SECOND), MINUTE);
 
-/** Both take the number of failures in a row. */
+/** Like `computeIssuerBackoff`, takes the number of consecutive failures. */
 export const pauseOfName = (count: number): Millis => delayAfter(count, MINUTE, 4 * HOUR, 4);
 export const pauseOfIssuer = (count: number): Millis => delayAfter(count, 10 * SECOND, 10 * MINUTE);
 
@@ -81,7 +85,7 @@ export interface Failure {
   problem: string;
   /** The digest of the settings that were used. */
   settings: string;
-  /** What the authority has asked for. */
+  /** The time that the authority has asked to wait until. */
   retryAt?: Millis | undefined;
   /** The digest of the self-check before the validation that has failed. */
   sight?: string;
@@ -99,10 +103,13 @@ export function setbackAfter(
   return { problem, count, at: rfc3339(now), retry_at, settings, sight, by_dns: byDns };
 }
 
-/** Returns the end of the wait. Other settings end it at once. */
+/** Returns when the backoff ends. A change of the settings ends it at once. */
 export const retryAtOf = (setback: Setback | null, settings: string): Millis =>
   setback?.settings === settings ? parseTime(setback.retry_at) : 0;
 
-/** An authority may answer about the account, and still fail at each order. That is one outage. */
+/**
+ * An authority may accept requests about the account, and still fail at each order. That counts as one outage, so its
+ * backoff continues.
+ */
 export const lastOutage = ({ setback, past_setback: past }: Issuer, now: Millis): Setback | null =>
   setback ?? (past && now < parseTime(past.retry_at) + 10 * MINUTE ? past : null);

@@ -1,4 +1,7 @@
-/** Does what an authority will do: looks up a name, and asks its addresses for the answer to a challenge. */
+/**
+ * Does what an ACME authority will do for HTTP-01: resolves a name, and requests the response to a challenge from its
+ * addresses.
+ */
 import { Resolver } from 'node:dns/promises';
 import { isIP, isIPv6 } from 'node:net';
 import type { Clock } from '../../../lib/clock.js';
@@ -28,7 +31,7 @@ export class NetworkProbe implements Probe {
     this.#nameServer = nameServer;
   }
 
-  /** Asks DNS alone. /etc/hosts often has the host's own name, and the authority does not see that. */
+  /** Uses DNS only: /etc/hosts often has the host's own name, and the authority does not see that file. */
   async resolve(host: string, signal: AbortSignal): Promise<string[] | { failure: string }> {
     signal.throwIfAborted();
     const resolver = new Resolver({ timeout: limits.name_check_ms / 3, tries: 2 });

@@ -1,4 +1,7 @@
-/** The leader's own check of a name, which it makes before it spends a validation. */
+/**
+ * The self-check: before the leader uses up one of the ACME authority's rate-limited validations, it checks whether the
+ * host name leads to this cluster's proxies.
+ */
 import { someOf } from '../../../lib/some-of.js';
 import { addressesOf } from '../../../model/dns/addresses.js';
 import { nodeName } from '../../../model/node/name.js';
@@ -8,7 +11,7 @@ import type { Node } from '../../../proto/types.js';
 import { digestOf } from '../outbound/digest.js';
 import type { Answer, Probe } from './probe.js';
 
-/** How many addresses of a name are asked, and how many proxies. */
+/** How many addresses of a name are probed, and how many proxies. */
 const ASKED_MAX = 8;
 export const CLEAR = 'clear';
 
@@ -16,12 +19,12 @@ export interface SelfCheck {
   /**
    * - `clear`: every address answers as a proxy of this cluster.
    * - `unproven`: some do not answer the leader. Behind NAT, they still answer the authority.
-   * - `doubtful`: a validation will fail, unless the authority sees another world than the leader.
+   * - `doubtful`: a validation will fail, unless the authority has a different view of the network than the leader.
    * - `blocked`: it will fail.
    */
   verdict: 'clear' | 'unproven' | 'doubtful' | 'blocked';
   obstacle: string;
-  /** Changes when a validation that has failed may succeed. */
+  /** A digest of the result. It changes when a validation that has failed may succeed. */
   digest: string;
   nodeAddresses: NodeAddress[];
   /** Where the TXT record for DNS-01 goes. Unset: the challenge is HTTP-01. */
@@ -32,7 +35,7 @@ export interface Question {
   host: string;
   thumbprint: string;
   nodes: readonly Node[];
-  /** Whether to wait for all proxies. After a while, one that is broken must not hold up the name. */
+  /** Whether to wait for all proxies. After a while, a broken proxy must not hold up the certificate. */
   awaitsAll: boolean;
 }
 
@@ -108,7 +111,7 @@ function verdictOn(findings: readonly Finding[]): SelfCheck['verdict'] {
   const isAstray = ({ node, answer }: Finding): boolean =>
     answer.is === 'wrong' || (!!node && isUp(node) && !serves(node));
   const isDead = (finding: Finding): boolean => !isRight(finding) && !!finding.node && !isUp(finding.node);
-  // With one dead address among good ones, the authority may draw a good one.
+  // With one dead address among good ones, the authority may pick a good one.
   return failed.some(isAstray) || findings.every(isDead) ? 'doubtful' : 'unproven';
 }
 

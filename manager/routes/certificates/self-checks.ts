@@ -1,4 +1,7 @@
-/** Keeps this leader's last self-check of each host, and sets the time of the next. */
+/**
+ * Runs the self-checks, with which the leader predicts whether an ACME validation of a host would succeed. Keeps the
+ * last result for each host, and schedules the next check.
+ */
 import { HOUR, MINUTE, type Clock, type Millis } from '../../../lib/clock.js';
 import { isWildcard } from '../../../model/route/hosts.js';
 import type { SiteCertificate } from '../../../proto/types.js';
@@ -10,7 +13,7 @@ import type { Probe } from './probe.js';
 import { look, nodeAddressesAmong, type Question, type SelfCheck } from './self-check.js';
 
 const WAIT_FOR_ALL_PROXIES: Millis = 2 * MINUTE;
-/** However many names wait, they cause about 20 looks a second at most. */
+/** However many names wait, they cause about 20 checks a second at most. */
 const SPACING: Millis = 50;
 
 export class SelfChecks {
@@ -20,7 +23,7 @@ export class SelfChecks {
   readonly #clock: Clock;
   readonly #looks = new Map<string, Look>();
   readonly #resolveAt = new Map<string, Millis>();
-  /** The latest time that was given to a look. */
+  /** The latest time for which a check was scheduled. */
   #lastTurn: Millis = 0;
 
   constructor({ probe, store, clock }: { probe: Probe; store: Store; clock: Clock }, proofs: Proofs) {
@@ -59,8 +62,8 @@ export class SelfChecks {
   }
 
   /**
-   * DNS-01 comes first: whether the authority reaches the proxies, the leader cannot see. After a failure, the two take
-   * turns, so that a credential that is revoked lets no certificate expire that could do without it.
+   * DNS-01 is preferred, since the leader cannot see whether the authority reaches the proxies. After a failure, DNS-01
+   * and HTTP-01 alternate, so that a revoked DNS credential lets no certificate expire that HTTP-01 could renew.
    */
   async #check(record: SiteCertificate, question: Question, signal: AbortSignal): Promise<SelfCheck> {
     const place = await this.#proofs.placeFor(record, signal);

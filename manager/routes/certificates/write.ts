@@ -1,4 +1,6 @@
-/** Stores the outcome of a step, and logs what is new in it. */
+/**
+ * Stores the result of one step of the certificate loop, and logs what has changed. A `setback` is a stored failure.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { Log } from '../../../lib/log.js';
 import { issuerAt } from '../../../model/route/certificate-report.js';
@@ -46,7 +48,10 @@ function changesOf(view: StoreView, { record, issuer, removed }: Writes): StoreC
   return changes;
 }
 
-/** A write with an unknown outcome may still arrive. With the same id, the store refuses the second one. */
+/**
+ * Ids are deterministic, since a write with an unknown outcome may still be committed. With the same id, the store
+ * rejects the second one.
+ */
 const idOf = (name: string): string => digestOf([name]);
 
 const isBasedOn = <T extends Issuer | SiteCertificate>(changed: T, stored: T | undefined): boolean =>

@@ -1,14 +1,17 @@
-/** Sends the changes of many names in few requests, so that a name that is refused holds up no other. */
+/**
+ * Sends the changes of many names to a DNS provider in batches. A refused batch is split in halves, so that one refused
+ * name blocks no other.
+ */
 import { limits } from '../../../lib/limits.js';
 import type { NamePlan } from './plan.js';
 import { DnsFailure, type RecordChange } from './provider.js';
 
 const sizeOf = ({ remove, add }: RecordChange): number => remove.length + add.length;
 
-/** For each name whose change was not made: why it was refused, or undefined if it has not had its turn. */
+/** For each name whose change was not made: why it was refused, or undefined if it was not tried. */
 export type Undone = Map<string, string | undefined>;
 
-/** Throws any DnsFailure but a refusal. */
+/** Throws any DnsFailure except a refusal. */
 export async function apply(
   plans: readonly NamePlan[],
   send: (change: RecordChange) => Promise<void>,

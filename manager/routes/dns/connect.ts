@@ -3,7 +3,7 @@ import type { ConnectDns, DnsProvider, Zone } from './provider.js';
 
 type Connect = (zone: Zone, clock: Clock) => DnsProvider;
 
-/** Each is loaded when a zone needs it. */
+/** Each provider's module is loaded when a zone needs it. */
 const PROVIDERS: Record<Zone['access']['provider'], () => Promise<{ connect: Connect }>> = {
   cloudflare: () => import('./providers/cloudflare.js'),
   rfc2136: () => import('./providers/rfc2136.js'),

@@ -1,19 +1,22 @@
-/** The records of a zone by name, and whose they are. Pure. */
+/**
+ * The records of a DNS zone by name, split into this cluster's and those of others. A mark is the TXT record that lists
+ * the addresses that a swarm owns at a name (marks.ts). Pure.
+ */
 import { groupBy } from '../../../lib/group-by.js';
 import { isInZone } from '../../../model/dns/names.js';
 import { isAddressRecord } from '../../../model/dns/records.js';
 import { markOf, type Mark } from './marks.js';
 import type { DnsRecord } from './provider.js';
 
-/** What decides where one name leads. */
+/** The records that decide where one name leads. */
 export interface Holdings {
   own: DnsRecord[];
   ownMarks: DnsRecord[];
   /** The addresses and the CNAME of others, and the marks of other swarms. */
   foreign: DnsRecord[];
-  /** The wildcard of others that answers for the name as long as it has no records. */
+  /** The records of another owner's wildcard, which answers for the name as long as the name has no records. */
   hidden: DnsRecord[];
-  /** The name from which on other name servers answer. */
+  /** The name, this one or a parent, that is delegated to other name servers. */
   delegation: string | undefined;
 }
 

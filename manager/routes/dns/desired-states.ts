@@ -1,13 +1,13 @@
-/** What the store wants of a zone. Pure. */
+/** Computes the desired state of each name in a DNS zone, from the routes and the zone's settings. Pure. */
 import { isInZone, mayUseZone, zoneOf } from '../../../model/dns/names.js';
 import { servedRoutes } from '../../../model/route/hosts.js';
 import type { DnsZone } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 
 /**
- * - `wanted`: the name is to lead to the nodes.
- * - `forbidden`: the same, but only the role `deploy` says so.
- * - `unmanaged`: a route has it, but its records are not this zone's business.
+ * - `wanted`: the name should lead to the nodes.
+ * - `forbidden`: a route asks for the name, but it was set by the role `deploy`, which may not use this name.
+ * - `unmanaged`: a route has the name, but this zone does not manage its records.
  */
 export type DesiredState = 'wanted' | 'forbidden' | 'unmanaged';
 

@@ -1,6 +1,6 @@
 /**
- * The TXT record that says which addresses of a name are a swarm's. It changes in one request with them. It has a name
- * of its own, so that it stands in the way of no CNAME and no SPF record.
+ * A mark is the TXT record that says which addresses of a name belong to a swarm. It changes in one request with them.
+ * It has a name of its own, so that it conflicts with no CNAME and no SPF record.
  */
 import { txt, type DnsRecord } from './provider.js';
 
@@ -10,7 +10,7 @@ const WILDCARD_PREFIX = '_swarm-ts-wildcard.';
 const VALUE = /^swarm=(\S+) addresses=(\S*)$/;
 
 export interface Mark {
-  /** The name that it is about. */
+  /** The name whose addresses the mark lists. */
   name: string;
   /** The id of the cluster. */
   owner: string;

@@ -1,4 +1,7 @@
-/** Decides for each name of a zone which records go and come. Pure. */
+/**
+ * Decides for each name of a DNS zone which records to remove and add. A mark is the TXT record that lists the
+ * addresses that this swarm owns at a name. A takeover is a user's consent to replace the records of others. Pure.
+ */
 import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { someOf } from '../../../lib/some-of.js';
@@ -22,7 +25,7 @@ export interface Situation {
 
 export interface NamePlan extends RecordChange {
   name: string;
-  /** What holds after the change. Undefined: the swarm has nothing more to do with the name. */
+  /** The name's status after the change. Undefined: the swarm no longer manages the name. */
   outcome: DnsName | undefined;
 }
 
@@ -30,7 +33,10 @@ const NOTHING: RecordChange = { remove: [], add: [] };
 const UNCOVERED =
   "Cloudflare's free certificate covers only one level of subdomains, so HTTPS needs an advanced certificate there, or the proxy turned off";
 
-/** Names that the swarm has come first, and then those that it may take. No flood of others can displace them. */
+/**
+ * Names that the swarm owns come first, and then those that it may take. So no flood of other names can push them past
+ * the limit.
+ */
 export function namesOf({ desiredStates, contents }: Situation): string[] {
   const namesWith = (desired: DesiredState): string[] =>
     [...desiredStates.keys()].filter((name) => desiredStates.get(name) === desired).sort();
@@ -70,7 +76,7 @@ function planUnwanted(
 ): NamePlan {
   const { zone, now } = situation;
   const letGo = (remove: DnsRecord[]): NamePlan => ({ name, outcome: undefined, remove, add: [] });
-  // A change of the settings must not take a site off the air.
+  // A change of the settings must not take a site offline.
   if (desired === 'unmanaged' || zone.spec.keeps === 'nothing' || found.own.length === 0) return letGo(found.ownMarks);
   const unused_since = zone.status.names.find((one) => one.name === name)?.unused_since || rfc3339(now);
   if (now >= parseTime(unused_since) + limits.dns_unused_ms) return letGo([...found.own, ...found.ownMarks]);
@@ -87,7 +93,7 @@ function isProxied(zone: DnsZone, { own, foreign, hidden }: Holdings): boolean {
 
 const depthIn = (zone: DnsZone, name: string): number => name.split('.').length - zone.spec.name.split('.').length;
 
-/** Lets the name lead to the published addresses. */
+/** Returns the change that points the name to the published addresses. */
 function changeTo({ zone, owner }: Situation, name: string, found: Holdings, isTaken: boolean): RecordChange {
   const proxied = isProxied(zone, found);
   const staying = isTaken ? [] : found.foreign.filter(isAddressRecord).map(({ value }) => value);
@@ -111,7 +117,10 @@ const without = (all: readonly DnsRecord[], others: readonly DnsRecord[]): DnsRe
 const sameKeys = (a: readonly DnsRecord[], b: readonly DnsRecord[]): boolean =>
   a.map(recordKey).sort().join('\n') === b.map(recordKey).sort().join('\n');
 
-/** Every role sees this, and may not see the zone. Behind Cloudflare's proxy, even an address is a secret. */
+/**
+ * Names only the types, since every role sees this text but may not see the zone. Behind Cloudflare's proxy, even an
+ * address is a secret.
+ */
 function inWords(records: readonly DnsRecord[], name: string): string {
   if (records.some(({ type }) => type === 'TXT')) return 'records of another swarm';
   const types = someOf([...new Set(records.map(({ type }) => type))].sort());

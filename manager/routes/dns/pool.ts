@@ -1,4 +1,8 @@
-/** Decides which addresses the names of a zone lead to. Pure: all that it must remember is in the store. */
+/**
+ * Decides the pool of a DNS zone: the node addresses that its names lead to. A failing address is withdrawn after a
+ * grace period. Each such withdrawal is a "lapse", and repeated lapses keep the address out for longer, which damps
+ * flapping. Pure: all state is in the store.
+ */
 import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { holdEnd, type Standing } from '../../../model/dns/addresses.js';
@@ -12,7 +16,10 @@ const quietAt = ({ lapsed_at }: DnsAddress): Millis => timeOf(lapsed_at) + limit
 
 const BLANK = { is_published: false, failing_since: '', lapses: 0, lapsed_at: '', cached_until: '' };
 
-/** Addresses leave only while one that works takes their visitors. If all look dead, the fault may be ours. */
+/**
+ * An address is withdrawn only while a working one can take its traffic. If all look dead, the fault may be the
+ * leader's.
+ */
 export function nextPool(before: Pool, standings: ReadonlyMap<string, Standing>, now: Millis): DnsAddress[] {
   const works = ({ address }: DnsAddress): boolean => standings.get(address) === 'working';
   const canLeave = [...standings.values()].includes('working');
@@ -47,7 +54,9 @@ function afterLook(one: DnsAddress, standing: Standing | undefined, canLeave: bo
 export const nextLook = (pool: Pool, now: Millis): Millis =>
   Math.min(...pool.map((one) => (one.is_published ? graceEnd(one) : holdEnd(one))).filter((at) => at > now));
 
-/** Notes for the addresses that have left and are not among those `listed` by the provider when caches forget them. */
+/**
+ * For each withdrawn address that the provider no longer lists, records `until` as the time when DNS caches forget it.
+ */
 export const withCacheTimes = (pool: Pool, listed: ReadonlySet<string>, until: Millis): DnsAddress[] =>
   pool.map((one) =>
     one.is_published || one.cached_until !== '' || listed.has(one.address)

@@ -1,4 +1,4 @@
-/** What the swarm needs of a provider of DNS. provider.suite.ts has the tests that each one passes. */
+/** The interface of a DNS provider. provider.suite.ts has the tests that each provider must pass. */
 import type { Millis } from '../../../lib/clock.js';
 import { canonicalAddress } from '../../../lib/ip.js';
 import type { DnsRecord } from '../../../proto/gen/swarm/v1/DnsRecord.js';
@@ -11,13 +11,13 @@ export interface RecordChange {
   add: readonly DnsRecord[];
 }
 
-/** Of one zone. Both methods throw DnsFailure, or the reason of the signal. */
+/** A client for one zone. Both methods throw DnsFailure, or the reason of the signal. */
 export interface DnsProvider {
   /** Returns all records of the types A, AAAA, CNAME, NS and TXT. */
   list(signal: AbortSignal): Promise<DnsRecord[]>;
   /**
-   * Removes and then adds single values, all or none. Other values of the same name stay. It may be repeated: a record
-   * to remove may be missing, and one to add may be there.
+   * Removes and then adds single values, atomically. Other values of the same name stay. It is idempotent: a record to
+   * remove may be missing, and one to add may be there.
    */
   change(change: RecordChange, signal: AbortSignal): Promise<void>;
 }
@@ -25,9 +25,9 @@ export interface DnsProvider {
 export type Zone = Pick<DnsZoneSpec, 'name' | 'access'>;
 export type ConnectDns = (zone: Zone) => Promise<DnsProvider>;
 
-/** Its message is for every role, and so contains no part of the access. */
+/** Every role can see the message, so it contains nothing of the zone's server or credential. */
 export class DnsFailure extends Error {
-  /** `denied`: the credential is not accepted. `refused`: this change is not, but others may be. */
+  /** `denied`: the credential is not accepted. `refused`: this change is rejected, but others may be accepted. */
   readonly kind: 'denied' | 'refused' | 'unavailable';
   /** The provider has asked for no request within this time. */
   readonly pause: Millis;
@@ -39,7 +39,7 @@ export class DnsFailure extends Error {
   }
 }
 
-/** Every provider takes a TTL of a minute. */
+/** Every provider accepts a TTL of a minute. */
 export const txt = (name: string, value: string): DnsRecord => ({ name, type: 'TXT', value, ttl: 60, proxied: false });
 
 const normalName = (name: string): string => name.toLowerCase().replace(/\.$/, '');

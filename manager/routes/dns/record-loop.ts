@@ -1,9 +1,12 @@
 /**
- * Keeps the names of each zone on the nodes whose proxies work. Its keys are the ids of zones.
+ * The leader's loop that keeps the names of each DNS zone pointed at the nodes whose proxies work. Its keys are the ids
+ * of zones. Each round reads the zone from its provider, and sends the changes.
  *
- * - Owns: the status of zones, and the records at their providers that have this cluster's mark.
+ * - Owns: the status of zones, and the records at their providers that have this cluster's mark (a TXT record that
+ *   states ownership).
  * - Watches: zones, the routes of services, and nodes.
- * - Never: changes a record of others without a takeover; removes the last address of a name that is wanted.
+ * - Never: changes a record of others without a takeover (a user's consent); removes the last address of a desired
+ *   name.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { delayAfter } from '../../../lib/backoff.js';
@@ -30,7 +33,7 @@ interface Options extends LoopOptions {
 interface Contact {
   access: DnsZone['spec']['access'];
   provider: DnsProvider;
-  /** What the last round was about. The next one begins when that changes, or at `dueAt`. */
+  /** The inputs of the last round. The next round begins when they change, or at `dueAt`. */
   subject: unknown;
   dueAt: Millis;
   /** The provider wants no request before this time. */
@@ -44,7 +47,7 @@ const claimOf = (service: Service) => [servedRoutes(service).map(({ host }) => h
 export class RecordLoop extends KeyedLoop<Options> {
   readonly name = 'dns';
   protected override readonly concurrency = CONCURRENT_KEYS;
-  /** The services of a stack, or the nodes of a rack, make one round. */
+  /** So that changes to all services of a stack, or all nodes of a rack, cause one round. */
   protected override readonly debounce = 100;
   readonly #contacts = new Map<string, Contact>();
 
@@ -59,7 +62,7 @@ export class RecordLoop extends KeyedLoop<Options> {
 
   protected readonly watches: Watches = {
     dns_zone: (event) => {
-      if (event.action !== 'update') this.enqueueAll(); // a closer zone takes names from another
+      if (event.action !== 'update') this.enqueueAll(); // a more specific zone takes names from another
       this.enqueue(event.object.id);
     },
     node: (event) => {
@@ -83,7 +86,8 @@ export class RecordLoop extends KeyedLoop<Options> {
     const addresses = isUsed
       ? nextPool(zone.status.addresses, standingsOf(store.view.nodes.values()), clock.now())
       : [];
-    // Stored first, so that a new leader knows of every address that may be out there. The write enqueues the zone again.
+    // Stored first, so that a new leader knows of every address that may be published. The write enqueues the zone
+    // again.
     if (!isDeepStrictEqual(addresses, zone.status.addresses))
       return this.#write(id, (one) => ({ ...one, status: { ...one.status, addresses } }));
     const look = nextLook(addresses, clock.now()) - clock.now() + clock.monotonic();
@@ -107,7 +111,7 @@ export class RecordLoop extends KeyedLoop<Options> {
     return contact;
   }
 
-  /** Returns the pause until the next one. */
+  /** Returns the delay until the next round. */
   async #round(zone: DnsZone, desiredStates: Map<string, DesiredState>, contact: Contact): Promise<Millis> {
     const { store, clock, log, confirmLead } = this.options;
     await confirmLead();
@@ -126,7 +130,7 @@ export class RecordLoop extends KeyedLoop<Options> {
       if (error.message !== zone.status.failure)
         log.warn({ zone: zone.spec.name, reason: error.message }, 'cannot keep the records of a zone');
       await this.#write(zone.id, (present) => afterFailure(present, error, clock.now()));
-      // A dead node may be waiting to leave.
+      // The backoff is short, since a dead node's address may be waiting to be withdrawn.
       return delayAfter(++contact.failures, SECOND, error.kind === 'denied' ? MINUTE : 15 * SECOND);
     }
   }

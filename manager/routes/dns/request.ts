@@ -1,4 +1,4 @@
-/** The rules that hold for each request to a provider, and requests with JSON over HTTP. */
+/** Guards for every request to a DNS provider, and a helper for requests with JSON over HTTP. */
 import type { LookupFunction } from 'node:net';
 import { parseTime, type Clock, type Millis } from '../../../lib/clock.js';
 import { cut } from '../../../lib/cut.js';
@@ -17,7 +17,7 @@ interface Connection {
 export const tooLarge = (): DnsFailure =>
   new DnsFailure('unavailable', `the zone is too large: at most ${limits.dns_zone_records_max} records are read`);
 
-/** Limits the time of `work`, keeps it from link-local addresses, and turns a failed connection into a DnsFailure. */
+/** Limits the time of `work`, refuses link-local addresses, and turns a failed connection into a DnsFailure. */
 export function attempt<Result>(
   clock: Clock,
   url: URL,
@@ -40,7 +40,7 @@ export function attempt<Result>(
 
 export interface JsonReply {
   status: number;
-  /** Undefined: it is no JSON. */
+  /** Undefined if the body is not JSON. */
   body: unknown;
   pause: Millis;
 }
@@ -84,7 +84,10 @@ export const listOf = (value: unknown): unknown[] | undefined => (Array.isArray(
 export const kindOfStatus = (status: number): DnsFailure['kind'] =>
   status === 401 || status === 403 ? 'denied' : [400, 409, 422].includes(status) ? 'refused' : 'unavailable';
 
-/** Returns a provider's own words as one short line. It may have repeated what it was sent. */
+/**
+ * Returns a provider's error text as one short line, without the credential or the server's URL, which the provider may
+ * have echoed.
+ */
 export function quoted(words: string, { access }: Zone): string {
   const { pathname = '', search = '', host = '' } = URL.canParse(access.server) ? new URL(access.server) : {};
   const hidden = [access.secret, host, pathname, search.slice(1)].filter((part) => part.length > 1);

@@ -37,7 +37,7 @@ interface Options {
   clock: Clock;
 }
 
-/** Serves the users' requests about zones of DNS. A credential is stored only after it has read and written its zone. */
+/** Handles the API requests for DNS zones. A credential is stored only after it has read and written its zone. */
 export class DnsZoneApi {
   readonly #options: Options;
   readonly #connect: ConnectDns;
@@ -88,7 +88,7 @@ export class DnsZoneApi {
     const before = resolveDnsZone(store.view, request.ref);
     const { access: old } = before.spec;
     const { provider, server, secret, ca_certificate } = given.access;
-    // Otherwise, the stored one could be sent to any server, and read there.
+    // Otherwise, the stored credential could be sent to any server, and read there.
     if (secret === '' && (provider !== old.provider || server + ca_certificate !== ''))
       throw problem('another provider, server or authority needs the credential again: give --credential-file');
     const kept = provider === old.provider && server === '' ? old : given.access;
@@ -120,7 +120,10 @@ export class DnsZoneApi {
     );
   }
 
-  /** Makes the plan that the leader would. With the digest of that plan, it stores that the leader may follow it. */
+  /**
+   * Takes over a name that has records of others. Returns the plan that the leader would follow, with its digest. If
+   * the request has that digest, stores the takeover, which lets the leader follow the plan.
+   */
   async take(request: TakeDnsNameRequest, { signal, author = '' }: Call): Promise<TakeDnsNameResponse> {
     const { store, clock } = this.#options;
     const name = normalHost(request.name.trim());
@@ -160,7 +163,7 @@ export class DnsZoneApi {
     await told('read', spec, signal, provider.list(signal));
     const trial: DnsRecord[] = [txt(`_swarm-ts-test.${spec.name}`, newId(this.#options.random))];
     await told('write to', spec, signal, provider.change({ remove: [], add: trial }, signal));
-    // A caller who leaves now must not leave the record behind.
+    // Not cancellable: a caller who disconnects now must not leave the record behind.
     await told('write to', spec, signal, provider.change({ remove: trial, add: [] }, new AbortController().signal));
   }
 }

@@ -1,4 +1,4 @@
-/** One round at a provider: reads the zone, plans each name, and sends the changes. */
+/** One round of synchronizing a DNS zone: reads the zone from its provider, plans each name, and sends the changes. */
 import type { Clock, Millis } from '../../../lib/clock.js';
 import { cut } from '../../../lib/cut.js';
 import { limits } from '../../../lib/limits.js';
@@ -11,11 +11,13 @@ import type { DnsProvider } from './provider.js';
 
 export interface Round {
   names: DnsName[];
-  /** The addresses that the swarm's records may still have although they have left, because a change was not made. */
+  /**
+   * The addresses that the swarm's records may still have although they were withdrawn, because a change was not made.
+   */
   listed: Set<string>;
-  /** What is left to do: names that have not had their turn, or only those that were refused. */
+  /** What is left to do: names that were not tried, or only those that were refused. */
   rest: 'untried' | 'refused' | undefined;
-  /** Until when resolvers may have what was removed. */
+  /** Until when resolvers may have cached what was removed. */
   cachedUntil: Millis;
 }
 

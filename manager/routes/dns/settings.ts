@@ -1,4 +1,7 @@
-/** Checks the settings of a zone as users give them, and returns them as they are stored. No refusal shows the access. */
+/**
+ * Validates the settings of a DNS zone as users give them, and returns them as they are stored. No error message shows
+ * the server or the credential.
+ */
 import { isIPv6 } from 'node:net';
 import { limits } from '../../../lib/limits.js';
 import { isInZone } from '../../../model/dns/names.js';
@@ -73,7 +76,7 @@ function tokenOf(text: string): string {
   throw problem('a token is one word of ASCII characters. Give a file with nothing else in it');
 }
 
-/** Takes what tsig-keygen and keymgr print, and the form of `nsupdate -y`. */
+/** Accepts what tsig-keygen and keymgr print, and the form of `nsupdate -y`. */
 function keyOf(text: string): string {
   const field = (pattern: string): string | undefined =>
     new RegExp(String.raw`(?:^|[\s{;])${pattern}\s+"?([\w.+/=-]+)`, 'i').exec(

@@ -14,12 +14,12 @@ const CAUSES: Readonly<Record<number, string>> = {
   [BADTIME]: `the clocks of the name server and the manager differ by more than ${FUDGE / 60} minutes (BADTIME)`,
 };
 
-/** One request, and the messages of its answer in their order. */
+/** Signs one request, and verifies the messages of its response in their order. */
 export class Signatures {
   readonly #algorithm: string;
   readonly #name: string;
   readonly #secret: Buffer;
-  /** What the next signature covers before its own message: the last one, and the unsigned messages since. */
+  /** What the next signature covers before its own message: the previous MAC, and the unsigned messages since. */
   #covered: Buffer[] = [];
   #isFirst = true;
 
@@ -48,7 +48,7 @@ export class Signatures {
     return signed;
   }
 
-  /** Throws DnsFailure. An old answer cannot be played again, since it covers the signature of its request. */
+  /** Throws DnsFailure. An old response cannot be replayed, since its MAC covers the signature of its request. */
   check({ bytes, signature }: Message): void {
     if (!signature) return void this.#covered.push(bytes);
     const reader = new Reader(bytes, signature.dataAt);

@@ -1,6 +1,7 @@
 /**
- * DNS messages as far as updates and transfers need them (RFC 1035). Unlike `dns-packet`, it tells where a record
- * begins, which a signature needs, and it leaves alone the data of the many types that a zone may contain. Pure.
+ * Encodes and parses DNS messages, as far as updates and transfers need them (RFC 1035). Unlike `dns-packet`, it tells
+ * where a record begins, which a signature needs, and it leaves alone the data of the many types that a zone may
+ * contain. Pure.
  */
 import { DnsFailure } from './provider.js';
 
@@ -23,20 +24,20 @@ export interface Message {
   bytes: Buffer;
   rcode: number;
   answers: WireRecord[];
-  /** The last additional record, if it is one. */
+  /** The last additional record, if it is a TSIG signature. */
   signature: WireRecord | undefined;
 }
 
 export const malformed = (): DnsFailure => new DnsFailure('unavailable', 'the answer is not that of a name server');
 
-/** Returns a number in `bytes` bytes, the highest first. */
+/** Encodes a number in `bytes` bytes, big-endian. */
 export function uint(bytes: number, value: number): Buffer {
   const buffer = Buffer.alloc(bytes);
   buffer.writeUIntBE(value, 0, bytes);
   return buffer;
 }
 
-/** Returns the data behind its length. */
+/** Prefixes the data with its length, in `bytes` bytes. */
 export const sized = (bytes: number, data: Buffer): Buffer => Buffer.concat([uint(bytes, data.length), data]);
 
 export const nameBytes = (name: string): Buffer =>
@@ -67,7 +68,7 @@ export class Reader {
   name(): string {
     const labels: string[] = [];
     let end: number | undefined;
-    // Counting the steps ends a circle of pointers.
+    // The limit on steps ends a loop of compression pointers.
     for (let steps = 0; steps < NAME_BYTES; steps++) {
       const length = this.uint(1);
       if (length === 0) {

@@ -15,13 +15,13 @@ import type { StoreView } from '../../store/types.js';
 const NAMED_MOST = 10;
 
 /**
- * Returns the wanted network with its own name and subnets, and all other settings of the ingress network. So a task
+ * Returns the requested network with its own name and subnets, and all other settings of the ingress network. So a task
  * gets the same encryption, MTU and address families wherever its address is. Throws NOT_FOUND, NODES_TOO_OLD.
  */
 export function asExtension(view: StoreView, wanted: Network): Network {
   const ingress = ingressOf(view.networks.values());
   if (!ingress || ingress.pending_delete) throw swarmError('NOT_FOUND', { kind: 'network', ref: 'ingress' });
-  // A node without a description has just joined, and has not told its level yet.
+  // A node without a description has just joined, and has not reported its feature level yet.
   const old = [...view.nodes.values()].filter((node) => node.description && nodeLevel(node) < EXTENSIONS_LEVEL);
   if (old.length > 0) throw swarmError('NODES_TOO_OLD', { nodes: someOf(old.map(nameOf).sort(), NAMED_MOST) });
   const { [NETWORK_OPTIONS.vxlanId]: _, ...options } = ingress.spec.driver_config?.options ?? {};

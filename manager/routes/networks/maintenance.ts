@@ -1,4 +1,7 @@
-/** Puts hosts behind a maintenance page, and takes them out again. The proxies get that with their records. */
+/**
+ * Puts hosts behind a maintenance page, and takes them out again. The setting is stored in the cluster object, and
+ * reaches the proxies with their route records.
+ */
 import { rfc3339, type Clock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';

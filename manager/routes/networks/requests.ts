@@ -23,7 +23,7 @@ import type { Store, StoreView } from '../../store/types.js';
 import { asExtension, checkSubnetLeft } from './extensions.js';
 import { membersOf, usageOf } from './members.js';
 
-/** Serves the users' requests for networks. The allocator fills in missing settings, and all addresses. */
+/** Handles the API requests for networks. The allocator fills in missing settings, and all addresses. */
 export class NetworkApi {
   readonly #store: Store;
   readonly #random: Random;
@@ -81,7 +81,8 @@ export class NetworkApi {
 
   /**
    * Throws IN_USE, INGRESS_IN_USE. With `when_unused`, tasks may still be in the network. Then NetworkRemover deletes
-   * it after the last one. That always holds for an extension, since new tasks leave it only once it is being removed.
+   * the network after its last task. That always holds for an extension, since new tasks leave it only once it is being
+   * removed.
    */
   async remove(request: RemoveNetworkRequest): Promise<void> {
     const { id } = resolveNetwork(this.#store.view, request.ref);
@@ -96,7 +97,9 @@ export class NetworkApi {
   }
 }
 
-/** Whether the two have no conflict in anything that must be unique: name, subnet, VXLAN identifier, ingress. */
+/**
+ * Whether the two networks have no conflict in anything that must be unique: name, subnet, VXLAN identifier, ingress.
+ */
 function isFreeBeside(view: StoreView, wanted: Network, other: Network): boolean {
   try {
     checkNetworkFree(view, wanted, [other]);

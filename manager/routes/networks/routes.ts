@@ -1,4 +1,4 @@
-/** The state of all routes and proxies, for `swarm route ls` and the page. Pure. */
+/** The state of all routes and proxies, for `swarm route ls` and the web UI. Pure. */
 import type { Millis } from '../../../lib/clock.js';
 import { naturalOrder } from '../../../lib/human.js';
 import { eachInSteps, type Steps } from '../../../lib/slices.js';

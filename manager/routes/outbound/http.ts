@@ -1,4 +1,7 @@
-/** One HTTP request with limits on its time and on the size of its answer. It follows no redirect. */
+/**
+ * Sends one HTTP request to a server outside the cluster, with a timeout and a limit on the size of the response.
+ * Follows no redirect.
+ */
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { RequestOptions } from 'node:https';
 import type { Clock, Millis } from '../../../lib/clock.js';
@@ -7,7 +10,7 @@ import { VERSION } from '../../../lib/version.js';
 export interface Reply {
   status: number;
   headers: IncomingHttpHeaders;
-  /** Ends soon after `bytesMax`. */
+  /** The body, which is cut off soon after `bytesMax`. */
   text: string;
 }
 

@@ -1,4 +1,7 @@
-/** Finds the write records that the nodes have reported. */
+/**
+ * Looks up the write records that nodes have reported. A write record says that a service has run on a node with a
+ * writable volume or host folder.
+ */
 import { groupBy } from '../../../lib/group-by.js';
 import { formatDirectory, isHostFolder } from '../../../model/directories/directory.js';
 import type { NodeWrite } from '../../../model/directories/older-data.js';
@@ -7,7 +10,7 @@ import { nodeName } from '../../../model/node/name.js';
 import type { Node } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 
-/** Each placement and each write of a specification reads them. */
+/** Cached per node object, because every placement and every write of a specification reads the records. */
 const indexes = new WeakMap<Node, WriteIndex>();
 
 interface WriteIndex {
@@ -17,7 +20,10 @@ interface WriteIndex {
   epochMax: number;
 }
 
-/** A single file is nearly always a configuration that lacks `:ro`. */
+/**
+ * Indexes the node's write records. A bind-mounted single file counts as expendable, since it is nearly always a
+ * configuration file that lacks `:ro`.
+ */
 function getIndex(node: Node): WriteIndex {
   const known = indexes.get(node);
   if (known) return known;

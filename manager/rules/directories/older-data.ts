@@ -1,4 +1,9 @@
-/** Applies the rule against older data (model/directories/older-data.ts) to the store. Pure. */
+/**
+ * Detects when a service would silently switch to older data: a directory (volume or host folder) that it wrote to
+ * before the one it wrote to last. Applies the rule in model/directories/older-data.ts to the store. The evidence is
+ * the nodes' write records, which are ordered by the service's data epoch, a number that rises whenever its directories
+ * change. Pure.
+ */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -40,7 +45,7 @@ export interface ViewAtTime {
   now: Millis;
 }
 
-/** Returns the store as it is after these services were removed. */
+/** Returns a view of the store without the named services. */
 export function withoutServices(view: StoreView, names: readonly string[]): StoreView {
   const draft = draftOf(view);
   for (const name of names) draft.services.remove(view.services.byName(name)?.id ?? '');
@@ -78,14 +83,17 @@ function wasFolderUsed(view: StoreView, name: string, folder: Directory): boolea
   );
 }
 
-/** The history of a stack knows its conversions before any task has run, and also those on nodes without records. */
+/**
+ * Finds mounts of host folders that an earlier deploy has converted into volumes. The stack's history records a
+ * conversion before any task has run, and also for nodes without write records.
+ */
 function findConvertedOriginals(view: StoreView, spec: ServiceSpec): OlderData[] {
   const { name: service, labels } = spec;
   const history = view.stackRevisions.byStack(labels[STACK_LABEL] ?? '');
   return history.flatMap((revision) =>
     convertedBy(revision).flatMap((folder) => {
       const { node_id, path, volume } = folder;
-      // A later deploy may have left the volume on purpose.
+      // A later deploy may have stopped using the volume on purpose.
       const versions = history.flatMap(({ number, state, services }) =>
         number === revision.number || (number > revision.number && state === 'succeeded') ? services : [],
       );
@@ -118,13 +126,13 @@ function findConvertedOriginals(view: StoreView, spec: ServiceSpec): OlderData[]
 }
 
 /**
- * Returns the older data for which the tasks of a stored service wait. That is after a recovery of the managers: the
- * nodes have seen a switch of which the store does not know.
+ * Returns the older data that blocks the tasks of a stored service. This happens after the managers were restored from
+ * a backup: the nodes have recorded a switch of directories that the store does not know about.
  */
 export const findUnacceptedData = (view: StoreView, service: Service): OlderData[] =>
   findInSpec(view, service.spec).filter((found) => found.isData && isUnknownSwitch(view, service, found));
 
-/** Returns the reason of such a task, and both ways to end its wait. */
+/** Describes why a task is blocked by older data, and the two ways to unblock it. */
 export function describeUnacceptedData(found: OlderData, { name, labels }: ServiceSpec): string {
   const stack = labels[STACK_LABEL];
   const newer =
@@ -135,6 +143,7 @@ export function describeUnacceptedData(found: OlderData, { name, labels }: Servi
   return `${describeOlderData(found)}. To go on with the newer data, ${newer}. To go on without it, ${older}`;
 }
 
+/** Whether the newer write has a higher epoch than the store knows, so that the store must have lost the switch. */
 const isUnknownSwitch = (view: StoreView, { data_epoch }: Service, { newer }: OlderData): boolean =>
   newer.epoch > Math.max(data_epoch, view.services.byName(newer.service)?.data_epoch ?? 0);
 
@@ -146,7 +155,7 @@ export const hasDirectories = (spec: ServiceSpec): boolean => listDirectories(sp
 export const hasSameDirectories = (a: ServiceSpec, b: ServiceSpec): boolean =>
   sameMessage(listDirectories(a), listDirectories(b));
 
-/** Returns the older data to which `spec` would switch a service. `stored`: undefined for a new one. */
+/** Returns the older data to which `spec` would switch a service. `stored` is undefined for a new service. */
 export function findSwitchToOlderData(view: StoreView, stored: Service | undefined, spec: ServiceSpec): OlderData[] {
   if (stored && hasSameDirectories(stored.spec, spec)) return [];
   const present = stored ? listDirectories(stored.spec) : [];
@@ -157,7 +166,10 @@ export function findSwitchToOlderData(view: StoreView, stored: Service | undefin
   );
 }
 
-/** Returns the writes to the directories that `next` drops, by tasks whose nodes are too old for records, or have yet to send them. */
+/**
+ * Infers the writes to the directories that `next` no longer mounts, from tasks whose nodes are too old to keep write
+ * records or have not sent them yet.
+ */
 function inferWrites(view: StoreView, stored: Service, next: ServiceSpec): NodeWrite[] {
   const kept = listDirectories(next);
   return [...view.tasks.byService(stored.id)].flatMap((task) => {
@@ -176,7 +188,10 @@ function inferWrites(view: StoreView, stored: Service, next: ServiceSpec): NodeW
   });
 }
 
-/** The return to a converted folder is refused under all defaults. */
+/**
+ * Whether the switch needs a user's consent. A return to a converted folder always does, whatever the cluster's
+ * defaults are.
+ */
 export function needsConsent(view: StoreView, found: OlderData): boolean {
   const cluster = view.cluster();
   return (
@@ -184,15 +199,20 @@ export function needsConsent(view: StoreView, found: OlderData): boolean {
   );
 }
 
-/** Whether the leader may roll the service back by itself. */
+/** Whether the leader may roll the service back to `earlier` automatically, without a user's consent. */
 export const mayRollBackTo = (view: StoreView, stored: Service, earlier: ServiceSpec): boolean =>
   !findSwitchToOlderData(view, stored, earlier).some((found) => needsConsent(view, found));
 
-/** Whether a slot may go on with an earlier version. It may for as long as other tasks use that version's data. */
+/**
+ * Whether a slot may continue with an earlier version. This is allowed as long as other tasks still use that version's
+ * data.
+ */
 export const mayContinueWith = (view: StoreView, stored: Service, earlier: ServiceSpec): boolean =>
   !findSwitchToOlderData(view, stored, earlier).some((found) => needsConsent(view, found) && !found.older?.in_use);
 
-/** Returns the directories that the service has never written to, in the place of one that it has. */
+/**
+ * Returns the directories that the service has never written to, and that replace a directory that it has written to.
+ */
 export function findReplacements(view: StoreView, stored: Service | undefined, spec: ServiceSpec): OlderData[] {
   const writes = listNodeWrites(view, 'byService', [spec.name]);
   const present = stored ? listDirectories(stored.spec) : [];
@@ -217,8 +237,9 @@ export function checkNoOlderData(
 }
 
 /**
- * Returns an epoch that follows all known records, also if the leader's clock has gone back. After a recovery, nodes may
- * still report later ones, which only a user's consent may cover.
+ * Returns a data epoch above those of all known write records, even if the leader's clock has gone back. After a
+ * restore of the managers, nodes may still report later records. Only a user's consent may override those, so the epoch
+ * does not jump to the current time without it.
  */
 export function computeNextEpoch({ view, now }: ViewAtTime, stored: Service | undefined, hasConsent: boolean): number {
   if (clusterLevel(view) < WRITE_RECORDS_LEVEL) return 0;

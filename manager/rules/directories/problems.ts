@@ -1,4 +1,7 @@
-/** Finds what a change of services would do to data directories, so that plans can refuse it early. Pure. */
+/**
+ * Finds the problems that a change of services would cause for data directories (volumes and host folders): two servers
+ * on one directory, or a switch to older data. Deploy plans use this to refuse the change early. Pure.
+ */
 import { groupBy } from '../../../lib/group-by.js';
 import { mapInSteps, type Steps } from '../../../lib/slices.js';
 import { someOf } from '../../../lib/some-of.js';
@@ -42,20 +45,20 @@ import {
 import { isSharedStorage } from './storage.js';
 
 export interface ServiceChange {
-  /** As they would be created or, by name, updated. */
+  /** The specifications to create, or to update if a service has the same name. */
   specs: readonly ServiceSpec[];
   remove_services: readonly string[];
 }
 
-/** A service after the change. */
+/** A service as it would be after the change. */
 interface Candidate {
   spec: ServiceSpec;
   workload: Workload;
-  /** Undefined: it is new, or has no replicas at present. */
+  /** The current workload, or undefined if the service is new or currently has no replicas. */
   before: Workload | undefined;
-  /** Where its tasks may be. */
+  /** The nodes on which the service's tasks may run. */
   nodes: readonly Node[];
-  /** It has a task on its directories at present. */
+  /** Whether the service currently has a task on these directories. */
   isPlaced: boolean;
 }
 
@@ -63,7 +66,7 @@ interface Finding {
   own: Candidate;
   other: Candidate;
   overlap: MountOverlap;
-  /** The two services have such an overlap already. */
+  /** Whether the two services had this overlap before the change. */
   isPresent: boolean;
 }
 
@@ -92,7 +95,10 @@ function findAgeProblems({ view, now }: ViewAtTime, spec: ServiceSpec): DataProb
   return [...replaced, ...older];
 }
 
-/** model/warnings/renamed-volumes.ts has the warning for an empty volume in the place of a present one. */
+/**
+ * Warns that a service gets a volume in place of the one with its data. An empty volume that replaces a currently
+ * mounted one is reported by model/warnings/renamed-volumes.ts instead.
+ */
 function warnOfReplacement(view: StoreView, stored: Service | undefined, found: OlderData): DataProblem[] {
   const { service, directory, target, newer } = found;
   if (isHostFolder(directory) || isHostFolder(newer)) return [];
@@ -126,7 +132,7 @@ export function* findSharingProblems(view: StoreView, { specs, remove_services }
     mayOverlap(mounted, listDirectoryMounts(firstTaskOf(spec, id))) ? [describeCandidate(view, spec)] : [],
   );
   const staying = near.flat();
-  // Of two proposed services, the one that runs already has the directory.
+  // Of two proposed services, the one that is already running owns the directory.
   proposed.sort((a, b) => Number(b.isPlaced) - Number(a.isPlaced) || Number(!a.before) - Number(!b.before));
   const found = yield* mapInSteps(proposed.entries(), ([at, own]) =>
     [...staying, ...proposed.slice(0, at)]
@@ -135,7 +141,7 @@ export function* findSharingProblems(view: StoreView, { specs, remove_services }
   );
   const findings = found.flat();
   const rest = findings.filter((finding) => !isRefusable(view, finding));
-  // A service that only waits for the directory is not worth naming beside the one that has it.
+  // Report one conflict per mount, preferring the service that owns the directory over one that only waits for it.
   const byMount = groupBy(
     findings
       .filter((finding) => isRefusable(view, finding))
@@ -204,7 +210,10 @@ function compareCandidates(own: Candidate, other: Candidate): Finding[] {
 const isOfOtherStack = ({ own, other }: Finding): boolean =>
   own.workload.stack !== undefined && other.workload.stack !== undefined && own.workload.stack !== other.workload.stack;
 
-/** The defaults of 0.18 let plans refuse a copy in another stack, though the scheduler would place it. */
+/**
+ * Whether a plan refuses the overlap. Under the defaults of 0.18, plans also refuse a copy of a service in another
+ * stack, although the scheduler would place it.
+ */
 function isRefusable(view: StoreView, finding: Finding): boolean {
   const { overlap } = finding;
   const cluster = view.cluster();
@@ -215,7 +224,10 @@ function isRefusable(view: StoreView, finding: Finding): boolean {
   );
 }
 
-/** A fixed `name` or a relative path causes this, if one file is deployed twice. What is surely meant is named only once. */
+/**
+ * Warns about directories that another stack writes to. This happens when a stack file with a fixed volume `name` or a
+ * relative path is deployed twice. Sharing that is clearly intended is reported only when it is new.
+ */
 function warnOfOtherStacks(findings: readonly Finding[]): string[] {
   const named = findings.filter((finding) => {
     const { verdict, own, other } = finding.overlap;

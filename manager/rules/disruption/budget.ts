@@ -1,6 +1,7 @@
 /**
- * The disruption budget of clustered stores: no member is stopped on purpose while another one is unavailable. Every
- * voluntary stop asks `decideStop`: the orchestrator's, the hold of a move or a scheduled backup, and a reboot. Pure.
+ * The disruption budget of quorum groups (clustered stores such as etcd): no member is stopped on purpose while another
+ * member is unavailable. Every voluntary stop goes through `decideStop`: stops by the orchestrator, for a volume move
+ * or a scheduled backup, and for a reboot. Pure.
  */
 import {
   findUnavailableMember,
@@ -15,16 +16,17 @@ import type { Moment } from '../tasks/plan.js';
 import { peerTasksOf } from '../tasks/pods.js';
 
 export interface StopDecision {
-  /** Undefined: the tasks may stop. */
+  /** The unavailable member that the stop must wait for, or undefined if the tasks may stop. */
   awaited: UnavailableMember | undefined;
   /**
-   * Tasks that the transaction with the stop must write, even if unchanged: one of each group, the same for all who
-   * decide. Loops decide concurrently. Of two stops in a group, the second then fails its version check, and decides again.
+   * Optimistic locks: tasks that the stopping transaction must write, even if unchanged. There is one per group, and
+   * every caller gets the same one. So if two loops concurrently stop members of a group, the second fails its version
+   * check and decides again.
    */
   locks: Task[];
 }
 
-/** Decides whether the tasks may stop together. `stopping`: ids of tasks that the same transaction stops. */
+/** Decides whether the tasks may stop together. `stopping` holds the ids of tasks that the same transaction stops. */
 export function decideStop(moment: Moment, tasks: readonly Task[], stopping?: ReadonlySet<string>): StopDecision {
   const { view, now } = moment;
   const withPod = (task: Task): Task[] => [task, ...(task.owner_task ? [] : peerTasksOf(task, view))];
@@ -39,7 +41,7 @@ export function decideStop(moment: Moment, tasks: readonly Task[], stopping?: Re
 export const writeLocks = ({ locks }: StopDecision): StoreChange[] =>
   locks.map((object) => ({ action: 'update', kind: 'task', object }));
 
-/** Whether a user has ordered that the task leaves its node, whatever that costs. */
+/** Whether a user has forced the task off its node, by a forced reboot or a drain whose deadline has passed. */
 function isForced({ view, now }: Moment, { node_id }: Task): boolean {
   const node = view.nodes.get(node_id);
   if (!node) return false;

@@ -22,13 +22,17 @@ export const isServing = (task: Task, view: StoreView): boolean =>
 export const servingTasks = (view: StoreView, service: Service): Task[] =>
   [...view.tasks.byService(service.id)].filter((task) => isServing(task, view));
 
-/** Jobs serve nobody, and the clients of a database do not use its standby or the receiver of its WAL. */
+/**
+ * Whether the service has clients. Jobs have none, and the clients of a database do not use its standby or its WAL
+ * receiver.
+ */
 export const hasClients = ({ spec }: Service): boolean =>
   !isJob(spec) && !isStandby(spec.labels) && !isReceiver(spec.labels);
 
 /**
- * Returns the downtime of the service, if any. `service` has the specification of the successors. `stopping`: the tasks
- * that the action stops, also those of other services. `known`: what the caller knows better.
+ * Returns the downtime of the service, if any. `service` has the specification of the replacement tasks. `stopping`
+ * holds all tasks that the action stops, including those of other services. The last parameter overrides inputs that
+ * the caller knows better.
  */
 export function predictDowntime(
   view: StoreView,
@@ -56,7 +60,10 @@ export function predictDowntime(
 const isReplacing = (action: DowntimeAction): action is ReplacingAction =>
   action === 'update' || action === 'rollback' || action === 'move';
 
-/** Members that are down already count only for actions that do not wait for them. */
+/**
+ * Counts the members of the service's quorum group, and how many of them would be unavailable. Members that are already
+ * down count only for actions that do not wait for them.
+ */
 function countMembers(
   view: StoreView,
   service: Service,
@@ -101,7 +108,10 @@ export function predictRestoreDowntimes(view: StoreView, services: readonly Serv
   return completeDowntimes(view, downtimes);
 }
 
-/** Adds the services that stop with the owner of their network, and sorts by name. */
+/**
+ * Adds the downtimes of services that stop because they share the network namespace of a stopped service. Sorts the
+ * result by name.
+ */
 export function completeDowntimes(view: StoreView, downtimes: readonly ServiceDowntime[]): ServiceDowntime[] {
   const ofMembers = downtimes.flatMap(({ service: owner, action, node, schedule }) =>
     membersOf(owner, view)

@@ -1,4 +1,4 @@
-/** Forecasts the downtime that the backups of a service will cause again and again. Pure. */
+/** Forecasts the recurring downtime that the scheduled backups of a service will cause. Pure. */
 import { listGroupServices } from '../../../model/disruption/availability.js';
 import { findStoppingBackup, type StoppingBackup } from '../../../model/disruption/backups.js';
 import { forecastDowntime } from '../../../model/disruption/downtime.js';
@@ -9,8 +9,8 @@ import type { StoreView } from '../../store/types.js';
 import { countReplicas, hasClients, servingTasks } from './downtime.js';
 
 /**
- * Returns a downtime only if the change brings it or alters it, so that a deploy does not repeat it every time. `view`
- * has the services as they will be. `before`: the stored specification.
+ * Returns a downtime only if the change introduces or alters it, so that not every deploy repeats the warning. `view`
+ * has the services as they will be, and `before` is the stored specification.
  */
 export function predictScheduledDowntime(view: StoreView, service: Service, before?: ServiceSpec): ServiceDowntime[] {
   if (!hasClients(service)) return [];

@@ -1,6 +1,7 @@
 /**
- * Containers that were started by hand in attachable networks, as far as their nodes' reports can be true. Only a node
- * knows its containers. Unchecked, it could enter any network, or take another container's place in one. Pure.
+ * Validates what nodes report about standalone containers (started with `docker run`) in attachable networks. Only the
+ * node knows its containers. Without these checks, a node could join any network, or take over another container's
+ * address. Pure.
  */
 import {
   blockOf,
@@ -22,17 +23,17 @@ import type { StoreView } from '../../store/types.js';
 const OF_THE_CLUSTER = /^02:(?:42|53):/i;
 
 /**
- * Returns the fault in a reported container, if there is one that a correct node cannot report. A node's engine only
- * assigns addresses from the node's own range in a network.
+ * Returns a fault if no correct node could have reported the container. A node's engine only assigns addresses from the
+ * node's own range in a network.
  */
 export function attachedFault(container: AttachedContainer, node: Node, view: StoreView): Fault | undefined {
   const { network_id, addresses } = container;
   const network = view.networks.get(network_id);
-  if (!network) return undefined; // it was just removed, and the node does not know yet
+  if (!network) return undefined; // just removed, and the node does not know yet
   const { name, attachable, ingress } = network.spec;
   if (!attachable || ingress) return { field: 'network_id', value: network_id, expected: 'an attachable network' };
   const range = rangeOf(node, network_id);
-  if (!range) return undefined; // it had a range, or will soon learn that it has none
+  if (!range) return undefined; // the node had a range, or will soon learn that it has none
   const outside = addresses.find((text) => {
     const address = parseAddress(text);
     return address?.family !== 6 && !(address && contains(range, address));
@@ -42,9 +43,9 @@ export function attachedFault(container: AttachedContainer, node: Node, view: St
 }
 
 /**
- * Returns the node's reported containers that other nodes may learn about. Drops those that the node's engine lets a
- * user create but that would harm others, such as a container with a task's hardware address. Depends only on the node
- * and its networks.
+ * Returns the node's reported containers that may be announced to other nodes. Drops containers that the node's engine
+ * lets a user create but that would harm others, such as a container with a task's hardware address. Depends only on
+ * the node and its networks.
  */
 export function attachedOf(node: Node, view: StoreView): AttachedContainer[] {
   const taken = new Set<string>();
@@ -60,14 +61,14 @@ export function attachedOf(node: Node, view: StoreView): AttachedContainer[] {
   });
 }
 
-/** Returns the addresses that the node's engine may assign to containers that were started by hand. */
+/** Returns the address range that the node's engine may assign to standalone containers. */
 function rangeOf(node: Node, networkId: string): Block | undefined {
   const given = node.attachments.find(({ network_id }) => network_id === networkId)?.addresses[0];
   const parsed = given === undefined ? undefined : parseCidr(given);
   return parsed && blockOf(parsed);
 }
 
-/** Whether the container's addresses can belong to nothing else, as far as the network shows. */
+/** Whether the container's addresses cannot belong to anything else, judging by the network alone. */
 function isDistinct({ mac, addresses }: AttachedContainer, { state }: Network): boolean {
   const ipv4 = addresses.find((address) => !address.includes(':'));
   if (ipv4 === undefined || hardwareAddress(mac, 'mac')) return false;
@@ -81,24 +82,24 @@ function isDistinct({ mac, addresses }: AttachedContainer, { state }: Network): 
 }
 
 /**
- * Decides which reported containers are stored: all except those with a hardware or IPv6 address of another node's
- * container, or with an IPv6 address of a task. One object serves all reports of a transaction, at most one of each
- * node, because it takes long to collect the addresses.
+ * Decides which reported containers are stored. Rejects a container with the hardware or IPv6 address of another node's
+ * container, or with the IPv6 address of a task. Collecting the addresses is slow, so one instance serves all reports
+ * of a transaction (at most one per node).
  */
 export class AttachedFilter {
   readonly #view: StoreView;
-  /** How many nodes' containers and tasks have each address. Undefined: not collected yet. */
+  /** How many containers and tasks use each address, or undefined until first needed. */
   #holders: Map<string, number> | undefined;
   #hasTasks = false;
 
   constructor(view: StoreView) {
     this.#view = view;
   }
-  /** Returns the containers to store for the node, and keeps their addresses from the nodes after it. */
+  /** Returns the containers to store for the node, and reserves their addresses against the nodes that follow. */
   accept(node: Node, reported: AttachedContainer[]): AttachedContainer[] {
     if (reported.length === 0 && node.attached.length === 0) return reported;
     const holders = (this.#holders ??= this.#holdersOnNodes());
-    // The engine's user may choose any IPv6 address.
+    // A user of the engine may choose any IPv6 address, including that of a task.
     if (!this.#hasTasks && reported.some(({ addresses }) => addresses.some(isIpv6))) this.#addTasks(holders);
     for (const place of node.attached.flatMap(placesOf)) count(holders, place, -1);
     const accepted = reported.filter((container) => placesOf(container).every((place) => !holders.get(place)));
@@ -122,9 +123,7 @@ export class AttachedFilter {
 const count = (holders: Map<string, number>, place: string, change: number): unknown =>
   holders.set(place, (holders.get(place) ?? 0) + change);
 
-/**
- * Returns the addresses that another node's container could also have, in the form in which the allocator writes them.
- */
+/** Returns a key for each address that another node's container could also have, in the allocator's canonical form. */
 const placesOf = ({ network_id, mac, addresses }: AttachedContainer): string[] =>
   [mac.toLowerCase(), ...addresses.filter(isIpv6).map(canonicalAddress)].map((address) => `${network_id} ${address}`);
 

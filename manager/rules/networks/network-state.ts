@@ -1,6 +1,6 @@
 /**
- * Chooses the state of a new network: a VXLAN network identifier that no other network has, and subnets that overlap
- * with no other's.
+ * Allocates the state of a new network: a unique VXLAN network identifier (VNI), and subnets that overlap with no other
+ * network.
  */
 import {
   blockOf,
@@ -17,7 +17,7 @@ import { poolsOf, type Pools } from '../../../model/network/pools.js';
 import type { IpamConfig, Network, NetworkSpec, NetworkState } from '../../../proto/types.js';
 import { ingressSubnet, nextSubnet } from './subnets.js';
 
-// The managers choose no lower ones, which are VLAN identifiers (swarmkit begins here as well). Users may.
+// Lower identifiers are VLAN identifiers, so the managers never choose them (swarmkit begins here too). Users may.
 const VNI_FIRST = 4096;
 export const VNI_LEAST = 1;
 export const VNI_LAST = 2 ** 24 - 1; // the field has 24 bits (RFC 7348, section 5)
@@ -27,27 +27,29 @@ export const VNI_LAST = 2 ** 24 - 1; // the field has 24 bits (RFC 7348, section
  */
 const ULA_BASE = 0xfd005357n << 96n;
 
+/** The VNI and subnets that a network has or requests. */
 export interface Taken {
   vni: number;
   name: string;
   subnets: readonly Block[];
 }
 
-/** Returns what a network has whose state is stored, or was just chosen. */
+/** Returns the VNI and subnets in the network's state, whether that is stored or was just allocated. */
 export function takenBy({ spec, state }: Pick<Network, 'spec' | 'state'>): Taken {
   const subnets = (state?.ipam ?? []).flatMap(({ subnet }) => parseBlock(subnet) ?? []);
   return { vni: state?.vni ?? 0, name: spec.name, subnets };
 }
 
-/** Returns what the user requests for the network. */
+/** Returns the VNI and subnets that the network's specification requests. */
 export function requestedBy({ spec }: Pick<Network, 'spec'>): Taken {
   const subnets = (spec.ipam?.configs ?? []).flatMap(({ subnet }) => parseBlock(subnet) ?? []);
   return { vni: Number(spec.driver_config?.options[NETWORK_OPTIONS.vxlanId] ?? 0), name: spec.name, subnets };
 }
 
 /**
- * Returns the subnets that differ from that of an ingress network only in their first byte. Its extensions cannot have
- * them, because nodes tell each other apart by the other three bytes of their addresses (host/network/mark.ts).
+ * Returns the subnets that differ from an ingress network's subnet only in their first byte. Extensions of the ingress
+ * network cannot use them, because nodes identify each other by the other three bytes of their addresses
+ * (host/network/mark.ts).
  */
 export function twinsOf(network: Pick<Network, 'spec' | 'state'>): Taken {
   const { name, subnets } = takenBy(network);
@@ -59,26 +61,24 @@ export function twinsOf(network: Pick<Network, 'spec' | 'state'>): Taken {
   return { vni: 0, name, subnets: twins };
 }
 
-/** The positions where the searches for the last network ended. */
+/** Where the previous allocation ended. The next search continues from there. */
 export interface Cursor {
   lastVni: number;
   lastSubnet: string;
 }
 
-/** What this network may not get. */
+/** The identifiers and addresses that a new network must not get. */
 export interface Others {
   taken: readonly Taken[];
-  /** Not given to networks that leave the choice open: networks without a state request it. */
+  /** Requested by networks that have no state yet. Never chosen automatically. */
   requested: readonly Taken[];
-  /** Likewise: nodes have these addresses outside the cluster. */
+  /** Addresses that nodes have outside the cluster. Never chosen automatically. */
   hosts: readonly Block[];
   /** Avoided if possible: hosts have routes to these subnets, or connections with them. */
   routed: readonly Block[];
 }
 
-/**
- * Returns the network's state. It has an `err` if another network has what this one requests, or if nothing is left.
- */
+/** Returns the network's state. `err` is set if another network has what this one requests, or if nothing is free. */
 export function stateOf(network: Network, pools: Pools | undefined, others: Others, cursor: Cursor): NetworkState {
   try {
     const vni = vniOf(network, others, cursor.lastVni);
@@ -89,7 +89,7 @@ export function stateOf(network: Network, pools: Pools | undefined, others: Othe
   }
 }
 
-/** Another network has what this one requests, or nothing is left. It may become free later. */
+/** Another network has the requested VNI or subnet, or nothing is free. A later attempt may succeed. */
 class Shortage extends Error {}
 
 function vniOf({ spec }: Network, others: Others, last: number): number {
@@ -143,7 +143,7 @@ function completed(config: IpamConfig, others: readonly Taken[]): IpamConfig {
   };
 }
 
-/** Returns the network that has some of the subnet's addresses. */
+/** Returns the first network with a subnet that overlaps `block`. */
 export function overlapOf(block: Block, others: readonly Taken[]): { name: string; subnet: string } | undefined {
   for (const { name, subnets } of others) {
     const other = subnets.find((subnet) => overlaps(subnet, block));

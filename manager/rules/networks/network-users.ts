@@ -1,3 +1,4 @@
+/** Finds the services, tasks and containers that use a network, and so block its removal. */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import { plural } from '../../../lib/format.js';
@@ -12,7 +13,7 @@ import { nodeName } from '../objects/resolve.js';
 import { waitsUntil } from '../tasks/wait.js';
 import { attachedFault } from './attached.js';
 
-/** A refusal lists at most this many names of each kind. */
+/** An error message lists at most this many names of each kind. */
 const NAMED_MOST = 10;
 
 /** Returns the services that are in the network, or publish ports through it. */
@@ -22,15 +23,16 @@ export function servicesIn(view: StoreView, { id, spec }: Network): Service[] {
 }
 
 /**
- * Returns the services that need the network. None needs an extension: new tasks get their addresses elsewhere. The
- * WAL receiver and the standby of a database leave after that database, so only their tasks count.
+ * Returns the services that need the network. No service needs an extension of the ingress network, since new tasks get
+ * their addresses elsewhere. The WAL receiver and the standby of a database are removed after that database, so only
+ * their tasks count.
  */
 const dependentsOf = (view: StoreView, network: Network): Service[] =>
   network.spec.extension
     ? []
     : servicesIn(view, network).filter(({ spec }) => !isReceiver(spec.labels) && !isStandby(spec.labels));
 
-/** Returns the ids of the networks that `network rm` would refuse: see checkNetworkUnused. */
+/** Returns the ids of the networks that `network rm` would refuse to remove (see checkNetworkUnused). */
 export function networksInUse(view: StoreView): Set<string> {
   const used = new Set<string>();
   for (const network of view.networks.values()) if (servicesIn(view, network).length > 0) used.add(network.id);
@@ -80,19 +82,22 @@ export function checkNetworkUnused(view: StoreView, network: Network, tasks: rea
   if (parts.length > 0) throw swarmError('IN_USE', { kind: 'network', name: spec.name, users: parts.join('; ') });
 }
 
-/** Adds the task's node if it is down. Such a task stays in the network until its node is back, or removed. */
+/**
+ * Returns the task's name, with its node if that is down. Such a task stays in the network until its node is back or
+ * removed.
+ */
 function withLostNode(task: Task, view: StoreView): string {
   const node = view.nodes.get(task.node_id);
   const isDown = node?.status.state === 'down';
   return `${taskName(task)}${isDown ? ` on node ${nodeName(node) || node.id}, which is down` : ''}`;
 }
 
-/** A node whose host or engine was restarted returns earlier. */
+/** A node that is down for longer counts as lost. A restart of its host or engine takes less time. */
 const LOST_AFTER: Millis = 60_000;
 
 /**
- * Returns why this removed network cannot be replaced yet. NETWORK_GOING: it will disappear by itself. NETWORK_HELD: a
- * user must act.
+ * Returns the error that explains why a network that is being removed cannot be replaced yet: NETWORK_GOING if it will
+ * disappear by itself, or NETWORK_HELD if a user must act.
  */
 export function stillThere(view: StoreView, network: Network, now: Millis): SwarmError {
   const { name } = network.spec;
@@ -113,8 +118,8 @@ function isLostForLong({ status }: Node, now: Millis): boolean {
 }
 
 /**
- * Returns the node's attached containers, without impossible ones. Otherwise a node could block a network by reporting
- * them.
+ * Returns the node's attached containers, without those that no correct node could report. Otherwise a node could block
+ * the removal of a network by reporting them.
  */
 const believed = (node: Node, view: StoreView): AttachedContainer[] =>
   node.attached.filter((container) => !attachedFault(container, node, view));

@@ -11,18 +11,17 @@ import {
 } from '../../../lib/ip.js';
 import type { IpamConfig } from '../../../proto/types.js';
 
-/** Limit for the addresses of an IPv6 subnet: more are never needed, and this many fit into numbers. */
+/** Limit on the addresses of an IPv6 subnet: more are never needed, and this many offsets fit into a `number`. */
 const OFFSETS_MAX = 2 ** 32;
-// In an attachable network, each node has a range for containers that are started by hand: a thirty-second part of the
-// subnet. It has at least eight addresses, so that an engine can start some containers at once, and no more than an
-// engine needs.
+// In an attachable network, each node gets a range for standalone containers: 1/32 of the subnet. A range has at least
+// eight addresses, so that an engine can start several containers at once, and no more than an engine needs.
 const RANGE_BITS = 5;
 const RANGE_PREFIX_LEAST = 26;
 const RANGE_PREFIX_MOST = 29;
 
 /**
- * The addresses of one subnet of a network, and which of them are assigned. They are numbers from the start of the
- * subnet, or of the range to which its user has limited them. The gateway, the first address and (with IPv4) the last
+ * Tracks which addresses of one subnet of a network are assigned. Addresses are represented as offsets from the start
+ * of the subnet, or of the `ip_range` if the user has set one. The gateway, the first address and (with IPv4) the last
  * address of the subnet are never assigned.
  */
 export class Pool {
@@ -31,11 +30,11 @@ export class Pool {
   readonly #end: number;
   readonly #reserved: ReadonlySet<number>;
   /**
-   * Start of the part from which nodes' ranges are cut. Single addresses come from before it, as long as there are any.
+   * Start of the zone from which nodes' ranges are allocated. Single addresses come from below it while any are free.
    */
   readonly #zone: number;
   readonly #rangePrefix: number;
-  /** The number of objects that have each address: one, unless there is an error. */
+  /** How many objects use each address: one, unless there is an error. */
   readonly #holders = new Map<number, number>();
   #used = 0;
   /** The address that was assigned last. */
@@ -45,7 +44,7 @@ export class Pool {
   /** Number of addresses that can be assigned. */
   readonly total: number;
 
-  /** `config` is complete, as it is stored. */
+  /** `config` must be complete, as in a network's stored state. */
   constructor(config: IpamConfig, isAttachable: boolean) {
     this.#subnet = must(parseBlock(config.subnet), 'a subnet');
     const range = config.ip_range === '' ? this.#subnet : blockOf(must(parseCidr(config.ip_range), 'a range'));
@@ -72,20 +71,21 @@ export class Pool {
   }
 
   /**
-   * Notes that one more or one less object has the address ("10.0.1.5/24"), or all of a node's range ("10.0.1.240/29").
+   * Records that one more or one fewer object uses an address ("10.0.1.5/24"), or a node's whole range
+   * ("10.0.1.240/29").
    */
   count(text: string, sign: 1 | -1): void {
     const { first, size } = this.#placeOf(text);
     for (let offset = first; offset < first + size; offset++) this.#count(offset, sign);
   }
-  /** Lets searches begin after this address. A range changes nothing. */
+  /** Makes the next search begin after this address. Does nothing for a node's range. */
   continueAfter(text: string): void {
     const { first, size } = this.#placeOf(text);
     if (size === 1) this.#cursor = first;
   }
   /**
-   * Returns the free addresses, from the one after the last that was assigned, and then from the start. So a freed
-   * address is reused late.
+   * Yields the free addresses, beginning after the one that was assigned last and wrapping around. So a freed address
+   * is reused as late as possible.
    */
   *free(): Generator<number, undefined> {
     yield* this.#freeIn(0, this.#zone);
@@ -112,7 +112,7 @@ export class Pool {
   #isInside(offset: number): boolean {
     return offset >= 0 && offset < this.#end;
   }
-  /** The size is 0 for an address of the other family. */
+  /** Converts an address or range to offsets. The size is 0 for an address of the other IP family. */
   #placeOf(text: string): { first: number; size: number } {
     const parsed = parseCidr(text);
     if (parsed?.address.family !== this.#subnet.family) return { first: 0, size: 0 };

@@ -1,7 +1,4 @@
-/**
- * Ports that the cluster itself needs on its nodes. If the mesh published a service on one of them, the cluster would
- * lose the port on every node at once. The managers could then no longer communicate to undo it.
- */
+/** Returns the UDP port that carries the traffic of overlay networks. */
 import { DATA_PATH_PORT_DEFAULT, encryptionOf, wireguardPortOf } from '../../../model/network/encryption.js';
 import { isEncrypted } from '../../../model/network/needs.js';
 import { listenersOfManagers } from '../../../model/node/listeners.js';
@@ -14,8 +11,8 @@ export const needsWireguard = (view: StoreView): boolean =>
   encryptionOf(view.cluster()) !== 'off' || [...view.networks.values()].some(isEncrypted);
 
 /**
- * Returns what the cluster needs its ports for, by their keys, such as "tcp/2377". `at`: the address at which a service
- * would publish, or "" for all.
+ * Returns the purpose of each reserved port, by keys such as "tcp/2377". `publishAddress` is the address at which a
+ * service would publish, or "" for all addresses.
  */
 export function reservedPorts(view: StoreView, at = ''): Map<string, string> {
   const ofNetworks = dataPathPortOf(view);

@@ -1,30 +1,30 @@
-/** Cuts IPv4 subnets from the cluster's pools. Pure. */
+/** Allocates IPv4 subnets from the cluster's address pools. Pure. */
 import { overlaps, parseBlock, sizeOf, type Block } from '../../../lib/ip.js';
 import { DEFAULT_POOL, poolsOf, type Pools } from '../../../model/network/pools.js';
 
 /**
- * The part of the default pool that is used first. Offices and clouds count from 10.0, and Kubernetes, Podman and VPNs
- * have other defaults.
+ * The part of the default pool that is used first, because it rarely collides: offices and clouds count up from 10.0,
+ * and Kubernetes, Podman and VPNs have other defaults.
  */
 const RARELY_USED = '10.237.0.0/16';
 /**
- * For hosts with routes to all of the default pool. Engines take their own networks from 172.17 on. The second range is
- * set aside for benchmarks (RFC 2544), and not routed on the internet.
+ * Used if hosts have routes to the whole default pool. Engines allocate their own networks from 172.17 upward. The
+ * second range is set aside for benchmarks (RFC 2544), and not routed on the internet.
  */
 const FALLBACK_POOLS = ['172.16.0.0/16', '198.18.0.0/15'];
 /** An ingress network has an address for every node, and for every task with a published port. */
 const INGRESS_PREFIX = 16;
-/** It takes at most a sixteenth of a pool. */
+/** An ingress network takes at most a sixteenth of a pool. */
 const INGRESS_SHARE_BITS = 4;
 
 export interface InUse {
-  /** Other networks, and the addresses of nodes. */
+  /** Subnets of other networks, and the addresses of nodes. */
   taken: readonly Block[];
-  /** What hosts use outside the swarm. */
+  /** Subnets that hosts use outside the swarm. */
   routed: readonly Block[];
 }
 
-/** Returns the next free subnet after `last`, and starts again at the end of the pools. */
+/** Returns the next free subnet after `last`, wrapping around at the end of the pools. */
 export function nextSubnet(cluster: Pools | undefined, inUse: InUse, last: string): Block | undefined {
   const { prefix } = poolsOf(cluster);
   const previous = parseBlock(last);
@@ -35,7 +35,8 @@ export function nextSubnet(cluster: Pools | undefined, inUse: InUse, last: strin
     const start = Math.max(at, 0);
     const pool = blocks[start];
     if (!pool) return undefined;
-    // The very first subnet comes last: Docker's ingress network has it, so networks get the same subnets as there.
+    // The very first subnet is used last. Docker's ingress network has it, so networks get the same subnets as in
+    // Docker.
     const after = endOf(previous && at >= 0 ? previous : { ...(rare[0] ?? pool), prefix });
     let free = firstFree(pool, after, prefix, taken);
     for (const other of [...rare, ...blocks.slice(start + 1), ...blocks.slice(0, start + 1)])
@@ -45,8 +46,8 @@ export function nextSubnet(cluster: Pools | undefined, inUse: InUse, last: strin
 }
 
 /**
- * Returns the largest free subnet for an ingress network, at least an ordinary one. It comes from the end of the pools,
- * since hosts and stack files mostly use their beginning.
+ * Returns the largest free subnet for an ingress network, at least of the default size. It comes from the end of the
+ * pools, since hosts and stack files mostly use their beginning.
  */
 export function ingressSubnet(cluster: Pools | undefined, inUse: InUse): Block | undefined {
   const { prefix: ordinary } = poolsOf(cluster);

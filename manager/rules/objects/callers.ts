@@ -1,6 +1,6 @@
 /**
- * Checks callers against the present state. proto/rpc/policy.ts has checked their certificates, which may name a role
- * for longer than the node has it.
+ * Authorizes callers against the current state of the store. proto/rpc/policy.ts has already checked their
+ * certificates, but a certificate may still name a role that the node has lost.
  */
 import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import type { Call } from '../../../model/cluster-api.js';
@@ -9,10 +9,13 @@ import type { Caller } from '../../../proto/rpc/caller.js';
 import type { Store, StoreView } from '../../store/types.js';
 import { roleOf } from './role.js';
 
-/** Who may make a call besides this host's users: other managers, or also the workers that may read. */
+/** Who may make a call besides this host's users: only other managers, or also the workers with read access. */
 export type Audience = 'managers' | 'readers';
 
-/** Returns why the caller is not in the audience, or undefined if it is. A manager calls on behalf of its users. */
+/**
+ * Returns an error if the caller is not in the audience, and undefined if it is. A manager calls on behalf of its
+ * users.
+ */
 export function whyRefused(view: StoreView, caller: Caller, audience: Audience): SwarmError | undefined {
   if (caller.kind !== 'node') return undefined;
   const { nodeId: id } = caller;
@@ -22,7 +25,10 @@ export function whyRefused(view: StoreView, caller: Caller, audience: Audience):
   return swarmError('ROLE_REFUSED', { method: 'Control', needed_role: 'manager', id, role: 'worker' });
 }
 
-/** Serves a stream until `serve` ends, or until its caller may no longer read. Then it rejects with the reason. */
+/**
+ * Serves a stream until `serve` ends. If the caller loses read access first, aborts the stream and rejects with the
+ * reason.
+ */
 export async function whileAllowed(
   store: Store,
   { caller, signal }: Call,

@@ -1,3 +1,7 @@
+/**
+ * Resolves what users type (a service, task or container) to the containers of tasks, for commands such as `exec` and
+ * `cp`, and decides whether access to them is turned off.
+ */
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { eachInSteps, type Steps } from '../../../lib/slices.js';
 import { nameSuggestion } from '../../../lib/suggestion.js';
@@ -12,10 +16,13 @@ import type { Node, Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { nodeName, resolveNode, resolveService } from './resolve.js';
 
-/** A shorter beginning of an id could also mean another container on the user's host. */
+/** A shorter id prefix could also match another container on the user's host. */
 const ID_DIGITS_MIN = 12;
 
-/** See TaskContainers.find. */
+/**
+ * Finds a container by its name or id prefix, by the id or name of its task, or by a service with only one running
+ * task. Returns undefined if no task has such a container.
+ */
 export function findContainer(view: StoreView, ref: string): TaskContainer | undefined {
   const service = view.services.byName(ref);
   const found = service
@@ -29,7 +36,7 @@ export function findContainer(view: StoreView, ref: string): TaskContainer | und
   return task && containerOf(view, task);
 }
 
-/** See TaskContainers.node. */
+/** Resolves a reference to a node, or returns undefined if that fails. */
 export function findNode(view: StoreView, ref: string): Node | undefined {
   try {
     return resolveNode(view, ref);
@@ -38,7 +45,10 @@ export function findNode(view: StoreView, ref: string): Node | undefined {
   }
 }
 
-/** See TaskContainers.list. */
+/**
+ * Returns the containers of the given services, tasks and containers, or of all running tasks if `refs` is empty.
+ * Throws NOT_FOUND.
+ */
 export function* listContainers(view: StoreView, refs: readonly string[]): Steps<TaskContainer[]> {
   const found = new Map<string, TaskContainer>();
   const add = (container: TaskContainer): unknown => found.set(container.taskId, container);
@@ -59,7 +69,7 @@ function containersOf(view: StoreView, ref: string): TaskContainer[] {
   } catch (error) {
     if (!hasCode(error, 'NOT_FOUND')) throw error;
     const tasks = [...view.tasks.values()];
-    if (tasks.some((task) => mayName(ref, task) && shownName(view, task) === ref)) return []; // it has no container yet
+    if (tasks.some((task) => mayName(ref, task) && shownName(view, task) === ref)) return []; // the task has no container yet
     const suggestion = nameSuggestion(ref, knownNames(view, tasks));
     throw swarmError('NOT_FOUND', { kind: 'service, task or container', ref }, { suggestion });
   }
@@ -73,8 +83,8 @@ function* knownNames(view: StoreView, tasks: readonly Task[]): Iterable<string> 
 const isRunning = ({ status }: Task): boolean => status.state === 'running';
 
 /**
- * Returns the service's running tasks: those that stay, if there are any. Without a healthy task, returns those that
- * are not healthy yet, since their users need to find out why.
+ * Returns the service's running tasks, leaving out those being stopped if there are others. If no task is running,
+ * returns those that are not healthy yet, since users need to find out why.
  */
 function runningOf(view: StoreView, serviceId: string): Task[] {
   const tasks = [...view.tasks.byService(serviceId)].filter((task) => idOf(task) !== '');
@@ -112,7 +122,7 @@ function containerOf(view: StoreView, task: Task): TaskContainer {
   };
 }
 
-/** Returns why nobody may work in the task's container. */
+/** Returns why access to the task's container is turned off, or undefined if it is allowed. */
 export function whyClosed(view: StoreView, task: Task): string | undefined {
   const labels = view.services.get(sourceOf(task))?.spec.labels ?? task.service_labels;
   return (
@@ -123,8 +133,8 @@ const whyAllClosed = (view: StoreView): string | undefined =>
   view.cluster()?.spec.exec_off ? 'it is turned off for this swarm ("swarm update --exec=on" allows it)' : undefined;
 
 /**
- * Returns why a volume with this name may not be copied, since it has data of containers. Undefined if everyone who may
- * work in containers may copy it.
+ * Returns why a volume with this name may not be copied, or undefined if it may. A volume holds the data of containers,
+ * so turning off `exec` also turns off copying.
  */
 export function whyVolumeClosed(view: StoreView, name: string): string | undefined {
   const isUsedBy = ({ id, spec }: Service): boolean =>

@@ -1,3 +1,4 @@
+/** Applies Docker's `--filter` arguments to lists of services, secrets, configs, networks, nodes and tasks. */
 import { swarmError } from '../../../lib/errors.js';
 import { hasLabel } from '../../../model/labels.js';
 import { modeOf } from '../../../model/service/mode.js';
@@ -15,8 +16,8 @@ type Predicate<T> = (object: T, value: string) => boolean;
 
 /**
  * Returns the objects that match a list request, by Docker's rules. All keys must match. Values of one key are
- * alternatives, except for labels, which must all match. Ids and names match by their beginning. Throws INVALID_FILTER
- * for an unknown key.
+ * alternatives, except for labels, which must all match. Ids and names match by prefix. Throws INVALID_FILTER for an
+ * unknown key.
  */
 function filterBy<T>(objects: Iterable<T>, request: ListRequest, known: Record<string, Predicate<T>>): T[] {
   const wanted = Object.entries(request.filters).map(([key, { values }]) => {
@@ -61,7 +62,7 @@ export function filterPayloads<T extends Secret | Config>(payloads: Iterable<T>,
 
 /**
  * Matches any part of ids and names, as `docker network ls` does. For Docker, all networks of a cluster are custom
- * ones. `inUse` returns the ids of networks in use, and is called only if the request filters by it.
+ * ones. `listUsedIds` returns the ids of networks in use, and is called only if the request filters by it.
  */
 export function filterNetworks(
   networks: Iterable<Network>,

@@ -1,5 +1,7 @@
 /**
- * A writable folder has one wanted version, whichever task starts: that of its stack's last deploy or rollback. Pure.
+ * Decides which version of its files a writable project folder should have. A deploy sends each mounted folder of the
+ * user's project as a fileset, identified by a digest. A writable folder is kept in a volume, so it has a single
+ * desired version for all tasks: that of the stack's last deploy or rollback. Pure.
  */
 import { groupBy } from '../../../lib/group-by.js';
 import { readStackLabel } from '../../../model/labels.js';
@@ -17,11 +19,17 @@ import type { StoreView } from '../../store/kinds.js';
 export interface WantedFolder {
   stack: string;
   version: FolderVersion;
-  /** False until its services have taken it, so that old tasks keep their files until a new one starts. */
+  /**
+   * Whether running tasks get this version too. False until the folder's services have run stably with it, so that old
+   * tasks keep their files until a new task starts.
+   */
   is_due: boolean;
 }
 
-/** Empty for a stack without revisions, whose tasks bring their own versions. */
+/**
+ * Returns the desired versions of the stack's mounted folders. Empty for a stack without revisions, whose tasks carry
+ * their own versions.
+ */
 export function wantedFolders(view: StoreView, stack: string): WantedFolder[] {
   const last = view.stackRevisions.byStack(stack).at(-1);
   if (!last) return [];
@@ -33,7 +41,7 @@ export function wantedFolders(view: StoreView, stack: string): WantedFolder[] {
 }
 
 function wantedOf(view: StoreView, last: StackRevision, stored: FolderVersion): Omit<WantedFolder, 'stack'> {
-  // A migration that is tried again takes its release up again. On the old files, it would pass without its work.
+  // Retrying a migration resumes its release. On the old files, the migration would succeed without doing its work.
   const isResumed = ({ status }: Task): boolean => status.state !== 'complete' || status.timestamp > stored.since;
   if (stored.is_reverted && !migrationsOn(view, last, stored).some(isResumed))
     return { version: { ...stored, digest: stored.former_digest }, is_due: true };
@@ -63,7 +71,10 @@ export function migrationsOn(view: StoreView, { services }: StackRevision, { vol
 export const wantedVersions = (view: StoreView, stack: string): FolderVersion[] =>
   wantedFolders(view, stack).map(({ version }) => version);
 
-/** Returns the services that serve this version of a folder by the revision. Jobs count only if it has no others. */
+/**
+ * Returns the revision's services that mount this version of a folder. Jobs and migrations count only if there are no
+ * other such services.
+ */
 export function servicesWith(view: StoreView, revision: StackRevision, { volume, digest }: FolderVersion): Service[] {
   const specs = revision.services.filter((spec) => folderMountOf(spec, volume)?.digest === digest);
   const serving = specs.filter((spec) => !isJob(spec) && !isMigration(revision.services, spec.name));
@@ -73,7 +84,10 @@ export function servicesWith(view: StoreView, revision: StackRevision, { volume,
 export const awaitsStep = ({ steps, steps_done }: StackRevision, { spec }: Service): boolean =>
   steps.slice(steps_done).some(({ service }) => service === spec.name);
 
-/** The rollback of one service takes its folders along, or its old image would run on new files. */
+/**
+ * Returns the folder's version if one of its services was rolled back. The folder is rolled back with the service, or
+ * the old image would run on new files.
+ */
 function rolledBack(view: StoreView, last: StackRevision, stored: FolderVersion): FolderVersion | undefined {
   for (const service of servicesWith(view, last, stored)) {
     const { digest, is_data } = folderMountOf(service.spec, stored.volume) ?? stored;
@@ -88,7 +102,7 @@ function rolledBack(view: StoreView, last: StackRevision, stored: FolderVersion)
   return undefined;
 }
 
-/** Returns the service's last versions in a row that mount this fileset, the oldest first. */
+/** Returns the service's last consecutive revisions that mount the fileset with this digest, oldest first. */
 export function revisionsWith(view: StoreView, serviceId: string, digest: string): ServiceRevision[] {
   const mounts = ({ spec }: ServiceRevision): boolean =>
     spec.task_template.container_spec.project_mounts.some((mount) => mount.digest === digest);
@@ -97,7 +111,7 @@ export function revisionsWith(view: StoreView, serviceId: string, digest: string
   return until.slice(until.findLastIndex((revision) => !mounts(revision)) + 1);
 }
 
-/** Returns what the tasks get for their project mounts. */
+/** Returns the versions of the project files that the tasks mount. */
 export function projectVersionsFor(
   view: StoreView,
   tasks: readonly Task[],

@@ -1,4 +1,7 @@
-/** The rules about feature levels, as pure functions of what is stored. */
+/**
+ * Rules about feature levels. A feature level is a number that says which features a version supports. The cluster's
+ * level is the lowest of its managers, and no feature above it may be stored.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
 import type { Features } from '../../../model/features/features.js';
@@ -11,21 +14,26 @@ import { roleOf } from './role.js';
 export const clusterLevel = (view: StoreView): number => view.cluster()?.feature_level ?? 0;
 export const nodeLevel = (node: Node): number => node.description?.feature_level ?? 0;
 
-/** Includes those that are about to join, and those that have not left yet. */
+/** Includes nodes that are about to join the managers, and those that have not left yet. */
 const managersIn = (view: StoreView): Node[] => [...view.nodes.values()].filter((node) => roleOf(node) === 'manager');
 
-/** What such a manager has reported last may be outdated: it could return with an older version. */
+/** The level that an unavailable manager last reported may be outdated: it could return with an older version. */
 const isAway = ({ status, manager_status }: Node): boolean =>
   status.state !== 'ready' || manager_status?.reachability === 'unreachable';
 
-/** Returns the level that the cluster should have: the lowest of its managers, but never less than it has. */
+/**
+ * Returns the level that the cluster should have: the lowest of its managers, but never less than its current level.
+ */
 export function nextLevel(view: StoreView): number {
   const managers = managersIn(view);
   if (managers.length === 0 || managers.some(isAway)) return clusterLevel(view);
   return Math.max(clusterLevel(view), Math.min(...managers.map(nodeLevel)));
 }
 
-/** Throws FEATURE_UNAVAILABLE if `message` uses a feature above the cluster's level. `type`: its name in proto/. */
+/**
+ * Throws FEATURE_UNAVAILABLE if `message` uses a feature above the cluster's level. `type` is the message's name in
+ * proto/.
+ */
 export function checkAvailable(features: Features, view: StoreView, type: string, message: object): void {
   const level = clusterLevel(view);
   const missing = features.above(level, type, message);
@@ -45,23 +53,25 @@ function remedyFor(managers: readonly Node[], needed: number): string {
   return steps.join('. ') || 'The level is about to rise: try again';
 }
 
-/** Throws MANAGER_TOO_OLD if a node of this level may not become a manager. Without `node`: it is not stored yet. */
+/**
+ * Throws MANAGER_TOO_OLD if a node of this level may not become a manager. `node` is omitted if it is not stored yet.
+ */
 export function checkMayManage(view: StoreView, level: number, node?: Node): void {
   const needed = clusterLevel(view);
   if (level >= needed) return;
   throw swarmError('MANAGER_TOO_OLD', { node: node ? `node ${nameOf(node)}` : 'this host', level, needed });
 }
 
-/** Throws STATE_TOO_NEW if this version would drop parts of a cluster's state, or stop at them. */
+/** Throws STATE_TOO_NEW if this version would drop parts of the cluster's state, or fail to read them. */
 export function checkReadable(cluster: Pick<Cluster, 'feature_level'> | undefined): void {
   const needed = cluster?.feature_level ?? 0;
   if (needed > FEATURE_LEVEL) throw swarmError('STATE_TOO_NEW', { needed, level: FEATURE_LEVEL });
 }
 
 export interface StoredSpec {
-  /** Its object, such as "service web". */
+  /** The object that has the specification, such as "service web". */
   what: string;
-  /** Its name in the .proto files. */
+  /** The specification's message name in the .proto files. */
   type: string;
   spec: object;
 }

@@ -1,4 +1,6 @@
-/** Hides the parts of objects that no user may see. Every answer and every watch uses this. */
+/**
+ * Removes the parts of stored objects that no user may see. Every API response and every watch uses these functions.
+ */
 import { cut } from '../../../lib/cut.js';
 import { limits } from '../../../lib/limits.js';
 import { makeCluster } from '../../../proto/objects.js';
@@ -21,8 +23,8 @@ import type {
 const NOTHING = Buffer.alloc(0);
 
 /**
- * Removes the data of secrets in every answer, and of configs in watches and most lists: configs may be large, and few
- * readers need their data.
+ * Removes the data of secrets in every response, and of configs in watches and most lists: configs may be large, and
+ * few readers need their data.
  */
 export function withoutData<T extends Secret | Config>(payload: T): T {
   return { ...payload, spec: { ...payload.spec, data: NOTHING } };
@@ -46,7 +48,10 @@ export const shownZone = (zone: DnsZone): DnsZone => ({
   spec: { ...zone.spec, access: { provider: zone.spec.access.provider, server: '', secret: '', ca_certificate: '' } },
 });
 
-/** Returns what a worker may see of the cluster object. With a join token, it could become a manager. */
+/**
+ * Returns what a worker may see of the cluster object: only the root certificates. With a join token, a worker could
+ * become a manager.
+ */
 export function onlyRoots({ id, root_ca: { certificate, rotation } }: Cluster): Cluster {
   return makeCluster({ id, root_ca: { certificate, rotation: rotation && { certificate: rotation.certificate } } });
 }
@@ -68,8 +73,8 @@ export function shownService(service: Service): Service {
 }
 
 /**
- * Removes the registry credentials, and shortens a long status. Earlier versions stored status texts of any length, and
- * a dozen such tasks filled a message.
+ * Removes the registry credentials, and truncates a long status. Earlier versions stored status texts of any length, so
+ * a dozen such tasks could exceed the size limit of a message.
  */
 export function shownTask(task: Task): Task {
   const { message, err } = task.status;
@@ -96,7 +101,7 @@ export const shownStackRevision = (revision: StackRevision): StackRevision => ({
   former_logins: {},
 });
 
-/** Also removes the specifications, which are most of its size. */
+/** Redacts the revision, and also removes the specifications, which make up most of its size. */
 export const stackRevisionSummary = (revision: StackRevision): StackRevision => ({
   ...shownStackRevision(revision),
   services: [],

@@ -1,4 +1,7 @@
-/** Decides which objects are kept when a user removes them, so that a rollback can bring their stack back. Pure. */
+/**
+ * Decides which objects get a tombstone (a `RemovedObject` with a copy of the object) when a user removes them, so that
+ * a rollback can bring their stack back. Pure.
+ */
 import { must } from '../../../lib/assert.js';
 import { parseTime } from '../../../lib/clock.js';
 import { REMOVALS_LEVEL } from '../../../model/features/table.js';
@@ -14,12 +17,12 @@ import { clusterLevel } from './levels.js';
 
 type Content = Partial<Pick<RemovedObject, 'service' | 'secret' | 'config' | 'network' | 'ran_well'>>;
 
-/** Returns the write that must accompany the removal, if any. */
+/** Returns the write of the tombstone that must accompany the object's removal, if it needs one. */
 export function keeping(view: StoreView, content: Content): StoreChange[] {
   const { id, spec } = must(content.service ?? content.secret ?? content.config ?? content.network, 'a removed object');
   const stack = spec.labels[STACK_LABEL];
   if (!stack || clusterLevel(view) < REMOVALS_LEVEL || view.removedObjects.get(id)) return [];
-  // A secret that is removed from a running stack may have leaked, so no earlier revision holds it.
+  // A secret that is removed from a running stack may have leaked, so it is not kept for earlier revisions.
   const needed = (): Set<string> =>
     hasStack(view, stack) ? objectIdsOf(removedSpecs(view, stack)) : idsToKeep(view, stack);
   if (!content.service && !needed().has(id)) return [];
@@ -34,7 +37,7 @@ export function keeping(view: StoreView, content: Content): StoreChange[] {
 
 export const hasStack = (view: StoreView, stack: string): boolean => [...view.services.byStack(stack)].length > 0;
 
-/** Returns the removed services that no revision accounts for yet. */
+/** Returns the tombstones of removed services that no stack revision records yet. */
 export function unrecordedServices(view: StoreView, stack: string): (RemovedObject & { service: Service })[] {
   const since = view.stackRevisions.byStack(stack).findLast(({ removal }) => removal)?.removal?.index ?? 0;
   return view.removedObjects
@@ -52,7 +55,10 @@ export function idsToKeep(view: StoreView, stack: string): Set<string> {
   return objectIdsOf([...specs, ...revisions.flatMap(({ services }) => services)]);
 }
 
-/** Leaves out what was removed from a stack that went on running. */
+/**
+ * Returns the tombstones of the stack's last removal. Leaves out objects that were removed from a stack that kept
+ * running.
+ */
 export function removedWithStack(view: StoreView, stack: string): RemovedObject[] {
   const history = view.stackRevisions.byStack(stack);
   const at = history.findLastIndex(({ removal }) => removal);

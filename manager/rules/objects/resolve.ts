@@ -1,3 +1,4 @@
+/** Resolves a user's reference (an id, a name or an id prefix) to a stored object. */
 import { swarmError } from '../../../lib/errors.js';
 import { mapLazily } from '../../../lib/listing.js';
 import { idSuggestion, nameSuggestion } from '../../../lib/suggestion.js';
@@ -22,8 +23,8 @@ interface Candidate {
 }
 
 /**
- * Finds the object that a user means by `ref`, as Docker does: by its id, else by its name, else by the beginning of
- * its id. Two equally good matches are an error, never a guess.
+ * Finds the object that `ref` refers to, as Docker does: by id, else by name, else by id prefix. Two equally good
+ * matches are an error, never a guess.
  */
 function resolve<T extends Candidate>(
   kind: string,
@@ -82,7 +83,7 @@ export const resolveDnsZone = (view: StoreView, ref: string): DnsZone => resolve
 export const resolveBackupTarget = (view: StoreView, ref: string): BackupTarget =>
   resolveNamed('backup target', view.backupTargets, ref);
 
-/** A name means all of its grants. */
+/** Returns the grant with this id, or all grants with this name. */
 export function resolveGrants(grants: readonly Grant[], ref: string, kind: string): Grant[] {
   const byId = grants.find(({ id }) => id === ref);
   const named = grants.filter(({ name }) => name === ref);
@@ -100,8 +101,9 @@ export function resolveNode(view: StoreView, ref: string): Node {
 }
 
 /**
- * Finds a task. A name means the current task of its slot: the newest wanted one, else the newest. Earlier tasks of the
- * slot can be found by id. The name of a task's container, its id, or at least 12 digits of that id also mean the task.
+ * Finds a task. A name refers to the current task of its slot: the newest task that is desired to run, else the newest.
+ * Earlier tasks of the slot can be found by id. The name of a task's container, its id, or at least 12 digits of that
+ * id also refer to the task.
  */
 export function resolveTask(view: StoreView, ref: string): Task {
   const known = view.tasks.get(ref) ?? [...view.tasks.values()].find((task) => isContainers(task, ref));
@@ -128,8 +130,8 @@ export function nodeName(node: Node): string {
 }
 
 /**
- * The state as `swarm node ls` shows it. It distinguishes the node of a reinstalled host from the dead node that the
- * host was before.
+ * Formats the state as `swarm node ls` shows it. The state distinguishes a reinstalled host's new node from its dead
+ * former node.
  */
 const shownState = ({ status: { state } }: Node): string => state.charAt(0).toUpperCase() + state.slice(1);
 

@@ -4,7 +4,7 @@ import type { Node, NodeRole } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 
 /**
- * Returns the role for which a node must have a certificate. `spec.role` is the wanted role. A node that is to be
+ * Returns the role for which a node must have a certificate. `spec.role` is the desired role. A node that is to be
  * demoted stays a manager until the raft group has removed it, which clears `manager_status`.
  */
 export function roleOf(node: Pick<Node, 'spec' | 'manager_status'>): NodeRole {

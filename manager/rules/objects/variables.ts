@@ -1,4 +1,7 @@
-/** Reads and changes the stored variables of a stack. Pure. */
+/**
+ * Reads and changes the stored variables of a stack. Each value is a hidden, versioned secret, and the stack's
+ * `VariableSet` lists the current values. Pure.
+ */
 import { must } from '../../../lib/assert.js';
 import { PLAIN_VARIABLE_LABEL } from '../../../model/labels.js';
 import { secretNameOf, splitVariableName, valueNameOf, type ValueName } from '../../../model/variables/names.js';
@@ -14,11 +17,11 @@ const DERIVED_LABEL = 'swarm-ts.variable.derived-from';
 export const nameOfValue = ({ spec }: Secret): ValueName => must(valueNameOf(spec.name), 'the value of a variable');
 const isPlain = ({ spec }: Secret): boolean => PLAIN_VARIABLE_LABEL in spec.labels;
 
-/** What a stack has at one time. */
+/** The variables of a stack at one point in time. */
 export interface StackVariables {
   values: ReadonlyMap<string, Secret>;
   importedFiles: readonly string[];
-  /** As in `VariableSet`. Undefined: they stay. */
+  /** Variables of imported files that a user has removed since the import. If undefined, the stored list is kept. */
   removedNames?: readonly string[];
 }
 
@@ -30,7 +33,7 @@ export function storedVariablesOf(view: StoreView, stack: string): StackVariable
   return { values: valuesWith(view, secret_ids), importedFiles: imported_files, removedNames: removed_names };
 }
 
-/** Returns the present values, and the earlier ones that are kept. */
+/** Returns the stack's current values, and the earlier ones that are still stored. */
 export const keptValuesOf = (view: StoreView, stack: string): Secret[] =>
   [...view.secrets.values()].filter(({ spec }) => spec.name.startsWith(`${stack}/`));
 
@@ -40,7 +43,7 @@ export interface VariableValue {
   data: Buffer;
   isPlain: boolean;
   author: string;
-  /** As in `StoredVariable`. */
+  /** Set if the value has replaced that of an imported file: the SHA-256 of that value, or "sealed". */
   importDigest: string;
   derivedFrom: string[];
 }
@@ -57,7 +60,7 @@ export const contentOfValue = (secret: Secret): VariableValue => ({
 export const hasValue = (secret: Secret, value: VariableValue): boolean =>
   nameOfValue(secret).name === value.name && isPlain(secret) === value.isPlain && secret.spec.data.equals(value.data);
 
-/** `kept`: the values of its stack. */
+/** Creates the secret for the next version of a variable. `storedValues` are all stored values of its stack. */
 export function nextValue(id: string, value: VariableValue, kept: readonly Secret[]): Secret {
   const prefix = `${value.stack}/${value.name}.v`;
   const versions = kept.filter(({ spec }) => spec.name.startsWith(prefix)).map((secret) => nameOfValue(secret).version);
@@ -71,7 +74,10 @@ export function nextValue(id: string, value: VariableValue, kept: readonly Secre
   return makeSecret({ id, spec: { name, labels, data: value.data } });
 }
 
-/** Returns the write that gives a stack these variables. An env file without any is read again. */
+/**
+ * Returns the write that gives a stack these variables. An env file with no variables left no longer counts as
+ * imported, so deploys read it again.
+ */
 export function variablesWrite(
   view: StoreView,
   stack: string,
@@ -90,7 +96,7 @@ export function variablesWrite(
   return sameMessage(stored, object) ? [] : [{ action: stored ? 'update' : 'create', kind, object }];
 }
 
-/** The values stay for as long as a revision or a task has them. */
+/** Removes the stack's variable set. The values are kept as long as a revision or a task refers to them. */
 export function variablesRemoval(view: StoreView, stack: string): StoreChange[] {
   const object = view.variableSets.get(stack);
   return object ? [{ action: 'remove', kind: 'variable_set', object }] : [];
@@ -99,13 +105,16 @@ export function variablesRemoval(view: StoreView, stack: string): StoreChange[] 
 export const valueIdsOf = ({ task_template }: Pick<ServiceSpec, 'task_template'>): string[] =>
   task_template.container_spec.variables.map(({ secret_id }) => secret_id);
 
-/** Returns the values that the revision has, or that a return from it to an earlier one needs. */
+/** Returns the ids of the values that the revision uses, or that a rollback from it needs. */
 export const listNeededValueIds = ({ services, deployed_values }: StackRevision): string[] => [
   ...services.flatMap(valueIdsOf),
   ...deployed_values.flatMap(({ secret_id, former_secret_id }) => [secret_id, former_secret_id]),
 ];
 
-/** `history`: the revisions before the rollback. */
+/**
+ * Whether a rollback, rather than a user, removed the variable. `history` holds the revisions before the current
+ * rollback.
+ */
 function wasRemovedByRollback(history: readonly StackRevision[], name: string): boolean {
   const lastStored = history.findLastIndex(({ deployed_values }) =>
     deployed_values.some((one) => one.name === name && one.secret_id !== ''),
@@ -114,8 +123,9 @@ function wasRemovedByRollback(history: readonly StackRevision[], name: string): 
 }
 
 /**
- * A rollback makes its values the present ones, or the next deploy would undo it. A staged value stays: no revision has
- * it, so it would be lost. A variable that a user has removed returns only if a service refers to it.
+ * Returns the write that makes a rollback's values the current ones, since the next deploy would otherwise undo the
+ * rollback. A value that is set but not yet deployed is kept: no revision has it, so it would be lost. A variable that
+ * a user has removed returns only if a service refers to it.
  */
 export function variablesRollback(
   view: StoreView,
@@ -150,7 +160,10 @@ export function variablesRollback(
   return variablesWrite(view, stack, { values: new Map([...next, ...restored]), importedFiles });
 }
 
-/** The values of a backup set fit its data. Variables that the set lacks stay. */
+/**
+ * Returns the write that restores the variables of a backup set, because its values match its data. Variables that the
+ * set lacks are kept.
+ */
 export function variablesRestore(view: StoreView, stack: string, ofSet: SetManifest['variables']): StoreChange[] {
   if (!ofSet) return [];
   const { values, importedFiles } = storedVariablesOf(view, stack);

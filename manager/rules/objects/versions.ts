@@ -1,3 +1,7 @@
+/**
+ * Optimistic concurrency control for users' updates: rejects a change that is based on an outdated version of an
+ * object.
+ */
 import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
 import type { Kind } from '../../store/types.js';
@@ -5,7 +9,7 @@ import type { Kind } from '../../store/types.js';
 interface Versioned {
   id: string;
   version: { index: number };
-  /** If this is stored: the version at which the specification last changed. Null: it has never changed. */
+  /** The version at which the specification last changed, for objects that record it. Null if it has never changed. */
   spec_version?: { index: number } | null;
 }
 
@@ -30,10 +34,10 @@ const outOfDate = ({ id, version: { index } }: Versioned, version: number, kind:
 export const noVersions = { versions_before_runs: [], versions_before_scaling: [] };
 
 /**
- * The same for a service. Some changes of its specification by the managers are no reason to refuse: a scheduled run,
- * which increases `force_update`, and the number of replicas, which follows the load. `current` adds them to a
- * specification based on `version`, as if the user had just read it. It throws OUT_OF_DATE if the user has changed the
- * number of replicas too.
+ * Like `assertVersion`, for a service. Two changes that managers make to its specification are not conflicts: a
+ * scheduled run, which increments `force_update`, and autoscaling, which changes the number of replicas. The returned
+ * `current` function rebases a specification from `version` onto those changes. It throws OUT_OF_DATE if the user has
+ * changed the number of replicas too.
  */
 export function assertServiceVersion(
   stored: Service,
@@ -56,7 +60,7 @@ export function assertServiceVersion(
   };
 }
 
-/** `read`: the number of replicas that the user has seen. */
+/** Applies the autoscaler's current replica count. `seenReplicas` is the count in the version that the user read. */
 function withScale(stored: Service, version: number, read: number, spec: ServiceSpec): ServiceSpec {
   const { mode } = stored.spec;
   const wanted = spec.mode.replicated?.replicas;

@@ -27,8 +27,8 @@ import { runtime } from './filters/runtime.js';
 import type { NodeInfo } from './node-info.js';
 
 /**
- * In the order of evaluation, which is swarmkit's, except for the filters that swarmkit does not have. A refused node
- * counts for the first filter that refuses it.
+ * The placement filters in order of evaluation. The order is swarmkit's, except for the filters that swarmkit does not
+ * have. A rejected node is counted for the first filter that rejects it.
  */
 const filters: readonly Filter[] = [
   available,
@@ -52,17 +52,20 @@ const filters: readonly Filter[] = [
 
 const NO_NETWORKS: Networks = { get: () => undefined, values: () => [] };
 
-/** Demands that one kind of task has on its node. */
+/** All requirements that a task has on its node. One instance serves all tasks of the same kind. */
 export class Demands {
-  /** Tasks with the same key have the same demands. */
+  /** Tasks with the same key have the same requirements. */
   readonly key: string;
-  /** The same, for the demands that do not depend on the node's tasks. */
+  /** Like `key`, but only for the requirements that do not depend on the node's tasks. */
   readonly nodeKey: string;
   readonly #demands: readonly Demand[];
   readonly #ofNode: readonly Demand[];
   readonly #ofTasks: readonly Demand[];
 
-  /** Includes those of the task's mounts, and of the swarm. `ofPod`: what its members demand. */
+  /**
+   * Returns all requirements of the task, including those of its mounts and of the cluster's settings. `podRequirement`
+   * adds those of the services that share its network namespace.
+   */
   static of(task: Task, view: StoreView, ofPod?: Demand): Demands {
     const paths = pathTermsOf(task, view);
     return new Demands(task, view.networks, [
@@ -73,7 +76,10 @@ export class Demands {
       requireBridgeFilter(task, view.cluster()),
     ]);
   }
-  /** `networks`: the stored ones. Not needed for tasks without networks. `more`: demands that depend on other tasks. */
+  /**
+   * `networks` are the stored networks, and may be omitted for tasks without networks. `extra` holds requirements that
+   * depend on more than the task itself.
+   */
   constructor(task: Task, networks: Networks = NO_NETWORKS, more: readonly (Demand | undefined)[] = []) {
     const made = [...filters.map((filter) => filter(task, networks)), ...more];
     const keys = made.map((demand) => (demand ? `+${demand.key}` : ''));
@@ -95,7 +101,7 @@ export class Demands {
   hasRoom(node: NodeInfo): boolean {
     return this.#ofTasks.every((demand) => demand.fits(node));
   }
-  /** Returns every reason of every filter why the task could not run on the node. */
+  /** Returns all reasons, from all filters, why the task cannot run on the node. */
   refusals(node: NodeInfo): string[] {
     return this.#demands.flatMap((demand) => (demand.fits(node) ? [] : demand.refusals(node)));
   }

@@ -1,4 +1,7 @@
-/** Keeps a task from becoming a second server on a data directory, and from starting on older data. Pure. */
+/**
+ * The placement requirement that protects data directories (volumes and host folders). It keeps a task from becoming a
+ * second server on a directory, and from starting on older data than its service last wrote. Pure.
+ */
 import { isHostFolder, isSameDirectory, type Directory } from '../../../model/directories/directory.js';
 import { compareByTime, findLatest } from '../../../model/directories/older-data.js';
 import {
@@ -27,15 +30,17 @@ import { tasksOn } from '../volumes/find.js';
 import { nodes, type Demand } from './filters/filter.js';
 import type { NodeInfo } from './node-info.js';
 
-/** What has a directory that the task needs. */
+/** Another workload that holds a directory that the task needs. */
 interface Holder {
   workload: Workload;
   overlap: MountOverlap;
-  /** Its task is being stopped, so the wait ends by itself. */
+  /** Whether the holder's task is being stopped, so that the wait ends by itself. */
   isLeaving: boolean;
 }
 
-/** Undefined: the task writes to no directory. A one-off run is meant to work beside its service. */
+/**
+ * Returns undefined if the task writes to no directory, or is a one-off run, which is meant to work beside its service.
+ */
 export function getDirectoryTerms(task: Task, view: StoreView): DirectoryTerms | undefined {
   if (task.run || !task.spec.container_spec.mounts.some(({ read_only }) => !read_only)) return undefined;
   const workload = getWorkload(task, view);
@@ -45,7 +50,7 @@ export function getDirectoryTerms(task: Task, view: StoreView): DirectoryTerms |
 export const runsKnownServer = (task: Task, view: StoreView): boolean =>
   task.spec.container_spec.mounts.length > 0 && hasServerData(getWorkload(task, view));
 
-/** Each placement compares its task with all others on the node. */
+/** Cached because each placement compares its task with all other tasks on the node. */
 const workloads = new WeakMap<Task, { service: Service | undefined; workload: Workload }>();
 
 function getWorkload(task: Task, view: StoreView): Workload {
@@ -91,8 +96,8 @@ export class DirectoryTerms implements Demand {
   }
 
   /**
-   * Returns the status of a task that has found no node. Undefined: its directories are not the cause. `candidates`:
-   * the nodes that would take it otherwise.
+   * Returns the error for a task that fits on no node, or undefined if its directories are not the cause. `candidates`
+   * are the nodes that would otherwise accept the task.
    */
   getError(candidates: readonly NodeInfo[]): TaskError | undefined {
     if (this.#describeOlderData() !== '') return { err: this.#describeOlderData(), reason_code: 'older_data' };
@@ -108,14 +113,20 @@ export class DirectoryTerms implements Demand {
     };
   }
 
-  /** Returns the task's `data_epoch`. It covers the records that were checked, so its node only refuses it for others. */
+  /**
+   * Returns the task's `data_epoch`. It covers the node's write records that were checked here, so the node only
+   * rejects the task for records that the managers have not seen.
+   */
   computeEpoch(node: Node): number {
     const { service_id, service_name } = this.#task;
     const own = (node.description?.write_records ?? []).filter(({ service }) => service === service_name);
     return Math.max(this.#view.services.get(service_id)?.data_epoch ?? 0, ...own.map(({ epoch }) => epoch));
   }
 
-  /** A task of an earlier version is no sign of lost state: `versionFor` has chosen it. */
+  /**
+   * Describes the older data that blocks the task, or returns "". A task with the directories of an earlier version is
+   * not blocked: `resolveSlotVersion` chose that version on purpose.
+   */
   #describeOlderData(): string {
     if (this.#olderData !== undefined) return this.#olderData;
     const service = this.#view.services.get(this.#task.service_id);
@@ -124,7 +135,11 @@ export class DirectoryTerms implements Demand {
     return (this.#olderData = service && found ? describeUnacceptedData(found, service.spec) : '');
   }
 
-  /** A folder may be a link to that of another server. A node that has told of that one can tell of this one too. */
+  /**
+   * Describes a host folder that the node has not reported on yet, or returns "". The folder may be a symlink to
+   * another server's folder. A node that has reported on that other folder can report on this one too, so the task
+   * waits.
+   */
   #describeUnresolved(info: NodeInfo): string {
     const isUnknown = ({ path }: Directory): boolean => findingOn(info.node, path).content === 'unknown';
     const sources = bindsOf(this.#task).map(({ path }) => path);
@@ -162,7 +177,10 @@ export class DirectoryTerms implements Demand {
       .map((overlap) => ({ workload, overlap, isLeaving }));
   }
 
-  /** A service keeps its directories between two of its tasks, and while it is stopped. */
+  /**
+   * Finds services that wrote to the directory last. A service keeps its directories between two of its tasks, and
+   * while it is stopped.
+   */
   #findLastWriters(node: Node): Holder[] {
     const records = node.description?.write_records ?? [];
     const findLastWrite = (name: string, { named }: MountOverlap['own']): WriteRecord | undefined =>
@@ -188,7 +206,10 @@ export class DirectoryTerms implements Demand {
     return replicas !== 1 || ![...this.#view.tasks.byService(service.id)].some(isElsewhere);
   }
 
-  /** The task waits for the true copy of its volume, and does not start with an empty one on another node. */
+  /**
+   * Finds holders on the node with the true (authoritative) copy of each volume. The task waits for that copy, rather
+   * than starting with an empty volume on another node.
+   */
   #findOnTrueCopies(): Holder[] {
     const view = this.#view;
     return (this.#volumeHolders ??= this.#workload.mounts

@@ -1,12 +1,9 @@
-/**
- * Resources of a node beside processors and memory, as its administrator declares them: a number of a kind, or named
- * ones.
- */
+/** The resources of one kind that a node offers. */
 import type { GenericResource, NamedGenericResource, Resources } from '../../../proto/types.js';
 
 interface Kind {
   total: number;
-  /** In the node's order. Undefined: the kind has only a number. */
+  /** The names in the node's order, or undefined if the kind is only a count. */
   names: string[] | undefined;
 }
 
@@ -24,7 +21,7 @@ export function asksOf({ generic_resources }: Resources): Map<string, number> {
 export const namesOf = ({ generic_resources }: Resources): NamedGenericResource[] =>
   generic_resources.flatMap(({ named_resource_spec: named }) => named ?? []);
 
-/** Returns the resources of each kind. If a kind has names, its numbers are ignored. */
+/** Returns the resources of each kind. If a kind has named resources, its discrete counts are ignored. */
 export function kindsOf(offered: readonly GenericResource[]): Map<string, Kind> {
   const kinds = new Map<string, Kind>();
   for (const { named_resource_spec: named, discrete_resource_spec: counted } of offered) {
@@ -40,12 +37,12 @@ export function kindsOf(offered: readonly GenericResource[]): Map<string, Kind> 
 }
 
 /**
- * The generic resources of one node, and its tasks' shares. It keeps these shares even if the node no longer reports
- * the resource, which may return before the tasks have ended.
+ * The generic resources of one node, and how many of them its tasks hold. The tasks' shares are kept even if the node
+ * no longer reports a resource, since it may return before the tasks have terminated.
  */
 export class GenericLedger {
   #kinds = new Map<string, Kind>();
-  /** Resources taken by number, and those taken by name with the number of tasks that have them. */
+  /** Resources taken by count, and resources taken by name with the number of tasks that hold each name. */
   readonly #counted = new Map<string, number>();
   readonly #named = new Map<string, Map<string, number>>();
 
@@ -59,7 +56,7 @@ export class GenericLedger {
     const counted = this.#counted.get(kind) ?? 0;
     const named = this.#named.get(kind);
     if (!offered.names) return offered.total - counted - (named?.size ?? 0);
-    // Tasks that were placed when the kind had only a number may use any of the names.
+    // Tasks that were placed when the kind was only a count may use any of the names.
     return offered.names.filter((name) => !named?.has(name)).length - counted;
   }
   /** Whether a task can get the resource with this name. */

@@ -1,4 +1,7 @@
-/** Whether a volume can move now. The request, its preview and all advice to move ask here, so that they agree. Pure. */
+/**
+ * Decides whether a volume can move to another node now, and how: by copying it, or by a switchover to the database's
+ * standby. The move request, its preview and all advice to move use this file, so that they agree. Pure.
+ */
 import { SwarmError, swarmError } from '../../../lib/errors.js';
 import { checkAdmits } from '../../../model/volume/arbiter.js';
 import { isInSync } from '../../../model/volume/standby.js';
@@ -9,14 +12,14 @@ import { whyNoTakeover } from './takeover.js';
 
 export type MoveDecision = { kind: 'switchover'; nodeId: string } | ({ kind: 'copy' } & MovePlan);
 
-/** `nodeId` "": to the best node. Throws as `checkAdmits` and `planMove`. */
+/** An empty `nodeId` means the best node. Throws the errors of `checkAdmits` and `planMove`. */
 export function decideMove(view: StoreView, volume: Volume, nodeId: string): MoveDecision {
   checkAdmits(view, volume, 'move');
   const standby = findStandbyNode(view, volume, nodeId);
   return standby ? { kind: 'switchover', nodeId: standby } : { kind: 'copy', ...planMove(view, volume, nodeId) };
 }
 
-/** Returns the message with which `swarm volume move` would be refused now. Undefined: the move would begin. */
+/** Returns the message with which `swarm volume move` would be refused now, or undefined if the move would begin. */
 export function findMoveRefusal(view: StoreView, volume: Volume, nodeId = ''): string | undefined {
   try {
     decideMove(view, volume, nodeId);

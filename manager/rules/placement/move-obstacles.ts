@@ -1,4 +1,4 @@
-/** What keeps the move of a volume from succeeding, for advice. Pure. */
+/** Explains what would keep the move of a volume from succeeding, for use in advice to users. Pure. */
 import { SwarmError } from '../../../lib/errors.js';
 import type { UnavailableMember } from '../../../model/disruption/availability.js';
 import { describeMemberWait, isMemberBroken } from '../../../model/disruption/member-wait.js';
@@ -16,13 +16,19 @@ function findBrokenPeer(moment: Moment, volumes: readonly Volume[]): Unavailable
   return awaited && isMemberBroken(awaited) ? awaited : undefined;
 }
 
-/** Returns why a move of these volumes would wait until a user acts: a peer in their clustered store is broken. */
+/**
+ * Returns why a move of these volumes would wait until a user acts: a peer in their quorum group (such as an etcd
+ * cluster) is broken.
+ */
 export function findMoveObstacle(moment: Moment, volumes: readonly Volume[]): string | undefined {
   const peer = findBrokenPeer(moment, volumes);
   return peer && `a move of the volume ${volumes[0]?.name} would wait for ${describeMemberWait(peer)}`;
 }
 
-/** As `decideMove`. A drain quotes a refusal and then offers a deadline, so the refusal says what that would risk. */
+/**
+ * Like `decideMove`, but may add a warning to the error. A drain shows the error and then suggests a deadline, so the
+ * error says when that would risk the quorum.
+ */
 export function decideRequestedMove(moment: Moment, volume: Volume, nodeId: string): MoveDecision {
   try {
     return decideMove(moment.view, volume, nodeId);

@@ -1,4 +1,7 @@
-/** Which volumes a move takes along, and whether their services can follow. Pure. */
+/**
+ * Plans the move of a volume to another node: which other volumes must move with it, and whether their services can run
+ * there. Pure.
+ */
 import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import { someOf } from '../../../lib/some-of.js';
 import { VOLUMES_LEVEL } from '../../../model/features/table.js';
@@ -23,7 +26,7 @@ import type { StoreView } from '../../store/types.js';
 
 export interface MovePlan {
   nodeId: string;
-  /** Those that are not on that node yet, beginning with the one that was asked for. */
+  /** The volumes that are not on the destination node yet, beginning with the requested one. */
   volumes: Volume[];
   /** For each slot that follows the volumes, a task as its service would create it now. */
   slots: MovingSlot[];
@@ -31,7 +34,7 @@ export interface MovePlan {
 
 interface MovingSlot {
   task: Task;
-  /** Whether it has a task now. Otherwise it needs no room. */
+  /** Whether the slot has a task now. Otherwise it needs no room. */
   isActive: boolean;
 }
 
@@ -66,7 +69,10 @@ const ALONE = 'the swarm has no other node';
 const REMOVED = 'the node was removed';
 const refused = (name: string, why: string): SwarmError => swarmError('MOVE_REFUSED', { name, why });
 
-/** Returns the volume, and all that a task needs together with one of them. */
+/**
+ * Returns the volume, and transitively all volumes that a task needs together with one of them, with those tasks'
+ * slots.
+ */
 function groupOf(view: StoreView, first: Volume): Omit<MovePlan, 'nodeId'> {
   const volumes = new Map([[first.id, first]]);
   const slots = new Map<string, MovingSlot>();
@@ -86,7 +92,10 @@ function groupOf(view: StoreView, first: Volume): Omit<MovePlan, 'nodeId'> {
   return { volumes: [...volumes.values()], slots: [...slots.values()] };
 }
 
-/** A service that was removed finds its data again only if that is still on one node. */
+/**
+ * Returns the other volumes of a removed service. When it is deployed again, it only finds its data if all its volumes
+ * are still on one node.
+ */
 function formerSiblingsOf(view: StoreView, { services, node_id, in_use }: Volume): Volume[] {
   if (in_use) return [];
   return [...view.volumes.values()].filter(
@@ -94,7 +103,7 @@ function formerSiblingsOf(view: StoreView, { services, node_id, in_use }: Volume
   );
 }
 
-/** Returns the other tasks of the slot's pod, which move with it. */
+/** Returns the other tasks of the slot's pod (those that share its network namespace), which move with it. */
 function movingPodSlotsOf(view: StoreView, service: Service, slot: number): MovingSlot[] {
   return peersOf(service, view).map((peer) => ({
     task: nextTaskOf(peer, slot),
@@ -147,7 +156,10 @@ function whyUnmovable(view: StoreView, volume: Volume): string {
 const SURVEY_DUE = 'the managers are still checking which nodes have it. Try again in a few seconds';
 const isTooOld = ({ description }: Node): boolean => (description?.feature_level ?? 0) < VOLUMES_LEVEL;
 
-/** `load`: the number of tasks on the node, with those that other moves bring. */
+/**
+ * Returns the reasons against moving to the node, and its `load`: the number of its tasks, including those that other
+ * moves will bring.
+ */
 function verdictOn(
   view: StoreView,
   node: Node,

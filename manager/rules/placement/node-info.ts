@@ -5,9 +5,9 @@ import { GenericLedger } from './generic-resources.js';
 import { Tally } from './tally.js';
 
 /**
- * One node, and the room that its tasks take. It does not know which tasks these are: the caller adds and removes them
- * one by one. Invariant: `#reserved*`, `#ports`, `generic`, `activeTasks` and the node's counts in `tally` are the sums
- * over these tasks.
+ * A node, and the resources that its tasks use. The caller adds and removes the tasks one by one. Invariant:
+ * `#reserved*`, `#portUseCounts`, `generic`, `activeTasks` and the node's counts in `#taskCounter` are the sums over
+ * these tasks.
  */
 export class NodeInfo {
   activeTasks = 0;
@@ -63,7 +63,7 @@ export class NodeInfo {
     if (isEveryAddress(port.host_ip)) return this.#ports.has(anywhere);
     return this.#ports.has(there) || this.#ports.has(portKeys({ ...port, host_ip: '' })[1]);
   }
-  /** Their statuses may be out of date. */
+  /** Returns the node's tasks that have mounts. Their statuses may be out of date. */
   tasksWithMounts(): Iterable<Task> {
     return this.#withMounts.values();
   }
@@ -91,8 +91,8 @@ export class NodeInfo {
 }
 
 /**
- * Whether both values of a task take the same room. This fast check is true for nearly every change of a placed task,
- * since most changes concern its state. False may also mean that it could not decide.
+ * Whether both values of a task use the same resources. This fast check is true for nearly every change of a placed
+ * task, since most changes only concern its state. It may return false when it cannot tell.
  */
 function takesTheSame(old: Task, task: Task): boolean {
   return (
@@ -104,7 +104,7 @@ function takesTheSame(old: Task, task: Task): boolean {
   );
 }
 
-/** Returns the ports that only one task of a node can have. */
+/** Returns the task's fixed host-mode ports, which only one task on a node can have. */
 export function hostPorts(task: Task): PortConfig[] {
   return task.ports.filter((port) => port.publish_mode === 'host' && port.published_port !== 0);
 }

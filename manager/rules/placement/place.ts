@@ -1,4 +1,7 @@
-/** Checks one task on one node. It iterates over the node's tasks each time, so use it for a few checks only. */
+/**
+ * Checks whether one task fits on one node. Each call iterates over the node's tasks, so use this for a few checks
+ * only.
+ */
 import { occupies } from '../../../model/task/state.js';
 import type { Node, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
@@ -13,8 +16,8 @@ export function nodeWithout(view: StoreView, node: Node, ids: readonly string[])
 }
 
 /**
- * Whether the node has room for the task, or would have it without `leaving`. The task that it follows is never
- * counted.
+ * Whether the node has room for the task, or would have it without `leaving`. The task's predecessor (`follows`) is
+ * never counted.
  */
 export function fitsOn(view: StoreView, task: Task, nodeId: string, leaving?: Task): boolean {
   const node = view.nodes.get(nodeId);

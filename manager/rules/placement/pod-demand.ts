@@ -1,6 +1,7 @@
 /**
- * Whether a node suits a whole pod. The scheduler places an owner's task by this rule, and the orchestrator replaces
- * one whose node breaks it. Pure.
+ * The requirement that a node suits a whole pod: an owner's task, and the tasks of the member services that join its
+ * network namespace. The scheduler places an owner's task by this rule, and the orchestrator replaces an owner's task
+ * whose node violates it. Pure.
  */
 import { isWanted, occupies } from '../../../model/task/state.js';
 import { makeResources } from '../../../proto/blank.js';
@@ -19,15 +20,18 @@ import type { NodeInfo } from './node-info.js';
 import { VolumeTerms } from './volume-terms.js';
 
 interface Member {
-  /** The next task of its slot. */
+  /** The next task of the member's slot. */
   task: Task;
   demands: Demands;
   terms: VolumeTerms;
-  /** The nodes on which its slot has room already. */
+  /** The nodes on which the member's slot already holds resources. */
   nodeIds: readonly string[];
 }
 
-/** Returns what the members demand of the node of this task. Undefined: it owns no pod, or has no choice of nodes. */
+/**
+ * Returns what the pod's members require of the task's node. Returns undefined if the task owns no pod, or has no
+ * choice of nodes.
+ */
 export function podDemand(task: Task, view: StoreView): PodDemand | undefined {
   const services = task.slot === 0 ? [] : membersOf(task.service_name, view);
   const owner = services.length > 0 ? view.services.get(task.service_id) : undefined;
@@ -36,8 +40,8 @@ export function podDemand(task: Task, view: StoreView): PodDemand | undefined {
 }
 
 /**
- * Returns the node with the task's data, while that node takes tasks of its service. Under `x-on-loss: empty`, a task
- * leaves its data only if its own node fails it, and never for the sake of another service.
+ * Returns the node with the task's data, as long as that node accepts tasks of its service. Under `x-on-loss: empty`, a
+ * task leaves its data only if that node cannot run it, and never for the sake of another service.
  */
 export function dataHomeOf(task: Task, view: StoreView): string | undefined {
   const service = view.services.get(task.service_id);
@@ -52,7 +56,7 @@ export class PodDemand implements Demand {
   readonly isOfNode = false;
   readonly #owner: Task;
   readonly #members: readonly Member[];
-  /** Each node with data of the pod, and the reason against all other nodes. */
+  /** Each node with data of the pod, and the reason to give for rejecting all other nodes. */
   readonly #homes: readonly { nodeId: string; why: string }[];
 
   constructor(owner: Task, members: readonly Member[], view: StoreView) {
@@ -68,7 +72,10 @@ export class PodDemand implements Demand {
   get memberTasks(): Task[] {
     return this.#members.map(({ task }) => task);
   }
-  /** Whether a member waits for something that ends by itself, such as a survey or a hold, and may change the answer. */
+  /**
+   * Whether a member waits for something temporary that may change the result, such as the search for a volume's copies
+   * or a volume hold.
+   */
   get isUnsettled(): boolean {
     return this.#members.some(({ terms: { delay } }) => delay && delay.error.reason_code !== 'awaits_volume');
   }
@@ -89,7 +96,7 @@ export class PodDemand implements Demand {
     return `no place beside ${names}, with which it shares a network, on ${nodes(count)}${homes && `: ${homes}`}`;
   }
 
-  /** Each of the tasks may fit, and yet not all of them. */
+  /** Checks the sum of the pod's reservations: each task may fit alone, and yet not all of them together. */
   #lackOfRoom(info: NodeInfo): string[] {
     const arriving = this.#members.flatMap(({ task, nodeIds }) => (nodeIds.includes(info.id) ? [] : task));
     const asked = [this.#owner, ...arriving].flatMap(({ spec }) => spec.resources?.reservations ?? []);
@@ -110,7 +117,7 @@ function refusalsOf({ demands, terms, nodeIds }: Member, info: NodeInfo): string
   return [...(fits ? [] : demands.refusals(info)), ...terms.refusals(info.id)];
 }
 
-/** Undefined: the service needs no task in the slot. */
+/** Returns undefined if the service needs no task in the slot. */
 function memberIn(slot: number, service: Service, view: StoreView): Member | undefined {
   if (service.stopped || slot > (service.spec.mode.replicated?.replicas ?? 0)) return undefined;
   const tasks = [...view.tasks.bySlot(service.id, slot)];

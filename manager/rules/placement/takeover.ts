@@ -1,4 +1,7 @@
-/** Whether a standby can take over, and the request to promote one that lags. Pure. */
+/**
+ * Checks whether the standby of a database can take over from its primary, and builds the request for a forced
+ * failover, which promotes a lagging standby. Pure.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { STANDBY_LABEL } from '../../../model/labels.js';
@@ -15,7 +18,10 @@ import { boundServices, refOf, shownNode } from '../volumes/find.js';
 import { withOperation } from '../volumes/operation.js';
 import { troubleOf } from '../volumes/waits.js';
 
-/** Without the key, it is needed only until the database is rid of its standby. It may have been renamed meanwhile. */
+/**
+ * Returns the service of the primary database. If `x-standby` was removed from it, the service is returned only until
+ * its standby is gone, even if it has been renamed meanwhile.
+ */
 export function primaryService(view: StoreView, volume: Volume): Service | undefined {
   const services = boundServices(view, volume).filter((service) => !isJob(service));
   const former = volume.standby?.service ?? '';
@@ -27,7 +33,10 @@ export function primaryService(view: StoreView, volume: Volume): Service | undef
 export const lastPrimaryTask = (view: StoreView, volume: Volume): Task | undefined =>
   [...view.tasks.byService(primaryService(view, volume)?.id ?? '')].at(-1);
 
-/** Returns why the database's task could not start on a node that is up, once the standby there has made room. */
+/**
+ * Returns why the database's task could not start on a node that is up, even after the standby there has freed its
+ * resources.
+ */
 export function whyNoTakeover(view: StoreView, volume: Volume, nodeId: string): string | undefined {
   const [node, task] = [view.nodes.get(nodeId), lastPrimaryTask(view, volume)];
   if (node?.status.state !== 'ready') return undefined;
@@ -47,7 +56,10 @@ export function whyNoTakeover(view: StoreView, volume: Volume, nodeId: string): 
   return `its standby is on ${nodeName(node)}, which ${troubleOf(node, refusals)}`;
 }
 
-/** Returns the volume with a forced failover, which the leader then begins. Throws STANDBY_FAILED, and as `checkAdmits`. */
+/**
+ * Returns the volume with a forced failover operation, which the leader then begins. Throws STANDBY_FAILED, and the
+ * errors of `checkAdmits`.
+ */
 export function withForcedFailover(moment: Moment, volume: Volume, input: { id: string; automatic: boolean }): Volume {
   const { view } = moment;
   const refused = (why: string): Error =>

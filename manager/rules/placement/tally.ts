@@ -11,10 +11,10 @@ const FAILURES_TOLERATED = 5;
 /** The time of a failure may lie in the future if the clock was set back. */
 const isRecent = (at: Millis, now: Millis): boolean => Math.abs(now - at) < FAILURE_WINDOW;
 
-/** Tasks of the same version of a service are likely to fail alike. */
+/** Failures are grouped by service version, since tasks of the same version are likely to fail in the same way. */
 const versionOf = (task: Task): string => `${task.service_id}@${task.spec_version.index}`;
 
-/** The known facts about a group of tasks that are alike, before the first one is placed. */
+/** The numbers by which nodes are ranked for a group of identical tasks, taken before the first task is placed. */
 export interface Standing<Place> {
   /** Nodes with active tasks of the group's service, and their number. */
   readonly counts: ReadonlyMap<Place, number>;
@@ -23,8 +23,8 @@ export interface Standing<Place> {
 }
 
 /**
- * Counts a service's active tasks and recent failures on each node. All nodes of a cluster state share one tally, so
- * that no search over all nodes is necessary. Invariant: every count is above 0.
+ * Counts each service's active tasks and recent failures on each node. All nodes of a cluster state share one counter,
+ * so that no search over all nodes is necessary. Invariant: every count is above 0.
  */
 export class Tally<Place> {
   readonly #active = new Map<string, Map<Place, number>>();
@@ -55,11 +55,11 @@ export class Tally<Place> {
     this.#failures.set(versionOf(task), nodes);
     nodes.set(node, [...(nodes.get(node) ?? []).filter((at) => isRecent(at, now)), now]);
   }
-  /** Returns a copy of the facts about the task's service, and about tasks like it. */
+  /** Returns a copy of the task counts of the task's service, and of the failure counts of its version. */
   standing(task: Task, now: Millis): Standing<Place> {
     return { counts: new Map(this.#active.get(task.service_id)), penalties: this.#penalties(task, now) };
   }
-  /** Returns the nodes where tasks like this one failed too often for chance, and the number of failures. */
+  /** Returns the nodes where tasks of this version failed too often to be a coincidence, and the number of failures. */
   #penalties(task: Task, now: Millis): Map<Place, number> {
     const penalties = new Map<Place, number>();
     for (const [node, times] of this.#failures.get(versionOf(task)) ?? []) {

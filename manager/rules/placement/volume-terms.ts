@@ -1,4 +1,9 @@
-/** What the records of volumes mean for the placement of one task, and what its placement means for them. Pure. */
+/**
+ * Decides how the records of a task's local volumes restrict its placement, and how its placement changes those
+ * records. A record names the node with the "true copy" (the authoritative one). Other copies are stale (replaced),
+ * split (diverged) or copied (by `volume cp`). A "hold" temporarily keeps all tasks off a volume, and a "mark" is a
+ * random id that identifies the true copy on its node. Pure.
+ */
 import { MARKS_LEVEL } from '../../../model/features/table.js';
 import { NO_ERROR, type TaskError } from '../../../model/reasons.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
@@ -36,22 +41,29 @@ import {
 } from '../volumes/waits.js';
 import { findMoveRefusal } from './move-decision.js';
 
-/** A record before and after an assignment. If both are the same, the write only proves that it has not changed. */
+/**
+ * A volume record before and after an assignment. If both are the same, the write only checks that the record has not
+ * changed.
+ */
 export interface VolumeWrite {
   from: Volume;
   to: Volume;
 }
 
-/** Why a task is placed nowhere for the moment. */
+/** The reason why a task must not be placed on any node for now. */
 export interface Delay {
-  /** For `task why`. */
+  /** The explanation that `task why` shows. */
   text: string;
-  /** For the task's status. A short wait has none, since an error there means that the task was refused. */
+  /**
+   * The error for the task's status. It is empty for a short wait, since an error there marks the task as
+   * unschedulable.
+   */
   error: TaskError;
 }
 
+/** A volume to which the task is bound. With `isStrict`, the task must not run without the volume's data. */
 interface Bond extends KnownNeed {
-  /** The node with the data. Undefined: there is no data yet. */
+  /** The node with the data, or undefined if there is no data yet. */
   home: string | undefined;
 }
 
@@ -83,7 +95,7 @@ export class VolumeTerms {
     const onOwnCopy = unbound.flatMap((name) => withHoldOn(this.#view, name, own || last) ?? []);
     return this.volumes.find(({ hold }) => hold) ?? onOwnCopy[0];
   }
-  /** Whether the records have any say in the task's node. */
+  /** Whether the volume records affect the choice of the task's node at all. */
   get isBinding(): boolean {
     const hasHold = (name: string): boolean => [...this.#view.volumes.byName(name)].some(({ hold }) => hold);
     return this.delay !== undefined || this.#bonds.length > 0 || this.#names.some(hasHold);
@@ -92,7 +104,7 @@ export class VolumeTerms {
     return this.#bonds.map(({ volume }) => volume);
   }
 
-  /** Returns the nodes that come before any ranking, best first. They must still be allowed. */
+  /** Returns the nodes that take precedence over the scheduler's ranking, best first. They must still pass `allows`. */
   homes(): string[] {
     const { data_node_id: last } = this.#task;
     if (this.#bonds.length === 0) return [last];
@@ -118,14 +130,14 @@ export class VolumeTerms {
   suitsAll(node: Node): boolean {
     return this.volumes.every((volume) => boundServices(this.#view, volume).every((one) => fitsPlacement(node, one)));
   }
-  /** Whether only the nodes of `homes` are allowed. */
+  /** Whether only the nodes of `listPreferredNodes` are allowed. */
   get isTied(): boolean {
     return this.#bonds.some(({ isStrict, home }) => isStrict && home);
   }
 
   /**
-   * Returns why the task has found no node. Undefined: its volumes are not the cause. `demandsOn`: the task's other
-   * reasons against a node.
+   * Returns the error for a task that fits on no node, or undefined if its volumes are not the cause.
+   * `listOtherRejections` returns the reasons against a node that have nothing to do with volumes.
    */
   error(demandsOn: (nodeId: string) => string[]): TaskError | undefined {
     if (this.delay) return this.delay.error;
@@ -150,7 +162,10 @@ export class VolumeTerms {
     return blocked ? awaitsRelease(blocked) : { err: this.refusals(node.id).join('; '), reason_code: 'awaits_volume' };
   }
 
-  /** Returns what the node must find in the task's volumes, or put there. `writes`: those of the assignment. */
+  /**
+   * Returns which volumes must already exist on the node, and the marks that the node must find in the volumes or write
+   * there. `writes` are the writes of the assignment.
+   */
   expectedOn(nodeId: string, writes: readonly VolumeWrite[]): Pick<Task, 'expected_volumes' | 'volume_marks'> {
     const { run, expected_volumes, volume_marks } = this.#task;
     if (run) return { expected_volumes, volume_marks };
@@ -164,7 +179,7 @@ export class VolumeTerms {
       volume_marks: Object.fromEntries(here.flatMap(({ name, volume: { mark } }) => (mark ? [[name, mark]] : []))),
     };
   }
-  /** Returns the writes that must be committed together with the assignment to the node. `now`: RFC 3339. */
+  /** Returns the writes that must be committed together with the assignment to the node. `now` is an RFC 3339 time. */
   writes(nodeId: string, now: string): VolumeWrite[] {
     const own = this.#bonds.map((bond) => ({ from: bond.volume, to: this.#claimed(bond, nodeId, now) }));
     const used = volumesUsedBy({ ...this.#task, node_id: nodeId }, this.#view);
@@ -172,14 +187,18 @@ export class VolumeTerms {
     return [...own, ...others.map((volume) => ({ from: volume, to: volume }))];
   }
 
-  /** Under `empty`, a task leaves its data if the node fails it. A path that another node has is no such reason. */
+  /**
+   * Whether the node with the data only lacks a bind mount's source. Under `x-on-loss: empty`, a task leaves its data
+   * if that node cannot run it, but a path that exists on another node is not a sufficient reason.
+   */
   #lacksPaths({ home = '' }: Bond): boolean {
     const node = this.#view.nodes.get(home);
     if (!node || !this.#service || !takesTasks(node, this.#service)) return false;
     return pathTermsOf(this.#task, this.#view)?.allows(node) === false;
   }
   #delay(needs: readonly Need[]): Delay | undefined {
-    // Only the service tells which records bind the task. The orchestrator is about to remove it.
+    // Without the service, it is unknown which records bind the task. The orchestrator is about to remove the task
+    // anyway.
     if (!this.#service && !this.#task.run && this.#names.length > 0 && tracksVolumes(this.#view.cluster()))
       return quiet('its service was removed');
     const doubted = needs.flatMap(
@@ -202,8 +221,8 @@ export class VolumeTerms {
     return busy && quiet(`an earlier task still writes to volume ${busy.name}, and is being stopped`);
   }
   /**
-   * Whether the task would start while one of its predecessors still writes, as after "service rm" and "service
-   * create". A task that is only to be prepared is started by the orchestrator, after the others of its slot.
+   * Whether the task would start while its predecessor `old` still writes, as after "service rm" and "service create".
+   * A task that is only being prepared need not wait for its own slot: the orchestrator starts it after the others.
    */
   #follows(old: Task, { name, isShared }: Bond): boolean {
     const task = this.#task;
@@ -211,7 +230,10 @@ export class VolumeTerms {
     if (old.service_id !== task.service_id) return !this.#view.services.get(old.service_id);
     return task.desired_state === 'running' || old.slot !== task.slot;
   }
-  /** Whether the task would start beside the one that it replaces. Only `empty` allows that, on another copy. */
+  /**
+   * Whether the task would start beside the task that it replaces. Only `x-on-loss: empty` allows that, on another
+   * copy.
+   */
   #startsBesideWriter({ volume, name, isStrict }: Bond): boolean {
     const task = this.#task;
     if (isStrict || task.follows !== '') return false;
@@ -237,6 +259,7 @@ export class VolumeTerms {
     return this.#service !== undefined && mayTakeCopy(volume, nodeId, this.#service, this.#view);
   }
 
+  /** Returns the record as it must be once the task is assigned to the node. */
   #claimed({ volume, home }: Bond, nodeId: string, now: string): Volume {
     if (nodeId === volume.node_id) return volume;
     if (this.#mayTakeCopy(volume, nodeId)) return withTrueCopy(volume, { nodeId, leaves: stale(now), now });
@@ -246,13 +269,14 @@ export class VolumeTerms {
       !other.run &&
       isWanted(other) &&
       isAlive(other, this.#view);
-    // Another service that works on the true copy must find it there again after a restart.
+    // Another service that works on the true copy must find it there again after a restart, so the true copy does not
+    // move.
     if (tasksOn(this.#view, volume).some(stays)) {
       if (isFork(copyOn(volume, nodeId))) return volume;
       return withCopy(volume, { ...copyOn(volume, nodeId), node_id: nodeId, since: now, ...split('forked') });
     }
     const node = this.#view.nodes.get(nodeId);
-    // The task's id is as good as any other random one.
+    // The mark only has to be random, so the task's id will do.
     const mark = node && nodeLevel(node) >= MARKS_LEVEL ? this.#task.id : '';
     return withTrueCopy({ ...volume, has_data: home !== undefined }, { nodeId, mark, leaves: split('forked'), now });
   }

@@ -1,6 +1,7 @@
 /**
- * Finds the version that a rollback returns to: the last one that ran well. The history knows that also when its tasks
- * are long deleted. Where it says nothing, as below feature level 3, the stored tasks decide. Pure.
+ * Finds the version that a rollback returns to: the last one that ran stably (outcome `well`). The revision history
+ * records this even after the tasks are deleted. Where the history has no answer, as below feature level 3, the stored
+ * tasks decide. Pure.
  */
 import { SwarmError } from '../../../lib/errors.js';
 import { lastGood, lastTaskChange, outcomeOfTasks } from '../../../model/revision/service-history.js';
@@ -13,7 +14,7 @@ import { previousRecord, type TrackRecord } from '../tasks/record.js';
 import { checkAgainstStored } from '../validate/against-stored.js';
 import { lastOutcomeOf } from './outcome.js';
 
-/** Returns how the present version has done so far. */
+/** Returns the outcome of the current version so far. */
 export function standingOf(moment: Moment, service: Service): TrackRecord {
   const history = moment.view.serviceRevisions.byService(service.id);
   if (history.at(-1)?.outcome === 'well' && !isUpdatePaused(service)) return 'well';
@@ -21,7 +22,7 @@ export function standingOf(moment: Moment, service: Service): TrackRecord {
   return outcome === 'untried' ? outcomeOfTasks(history, service.spec.task_template) : outcome;
 }
 
-/** Returns how the version in `previous_spec` has done. */
+/** Returns the outcome of the version in `previous_spec`. */
 export function previousStanding(moment: Moment, service: Service): TrackRecord {
   const { id, previous_spec: previous } = service;
   if (!previous) return 'untried';
@@ -30,8 +31,8 @@ export function previousStanding(moment: Moment, service: Service): TrackRecord 
 }
 
 /**
- * Returns the specification that a rollback of `next` restores. This is the present one, unless it has not run well and
- * an earlier one has.
+ * Returns the specification that a rollback of `next` restores. This is the current one, unless it has not run stably
+ * and an earlier one has.
  */
 export function goodVersion(moment: Moment, stored: Service, next: ServiceSpec): ServiceSpec {
   const { id, spec, update_status: status } = stored;
@@ -49,7 +50,7 @@ export function goodVersion(moment: Moment, stored: Service, next: ServiceSpec):
 function lastInHistory({ view }: Moment, { id, spec, previous_spec: previous }: Service): ServiceSpec | undefined {
   const good = lastGood(view.serviceRevisions.byService(id))?.spec;
   if (!good) return undefined;
-  // Only `previous_spec` knows of forced restarts, and so equals the tasks that still run.
+  // Only `previous_spec` includes forced restarts, so it is the one that matches the tasks that still run.
   return previous && isSameTask(previous.task_template, good.task_template) ? previous : restoredSpec(good, spec);
 }
 
@@ -64,9 +65,9 @@ function lastByTasks(moment: Moment, stored: Service, standing: TrackRecord): Se
 }
 
 /**
- * Whether the present version has never run, and its first tasks must be watched as in an update. A failure then brings
- * an earlier version back, which may not understand newer data. So a user must have asked for rollbacks, or the version
- * must have come without any user.
+ * Whether the current version has never run, and its first tasks must be monitored as in an update. A failure then
+ * brings back an earlier version, which may not understand newer data. So this requires that a user has configured
+ * rollbacks, or that an automatic update introduced the version.
  */
 export function awaitsTrial(moment: Moment, service: Service): boolean {
   const { id, spec, previous_spec: previous, update_status: status } = service;
@@ -81,8 +82,9 @@ export function awaitsTrial(moment: Moment, service: Service): boolean {
 }
 
 /**
- * Whether the service could return to this specification. Another service may have its ports by then, or one of its
- * secrets may be removed. No user would see that an automatic rollback is refused.
+ * Whether the service could return to this specification. Another service may have taken its ports, or one of its
+ * secrets may have been removed. This is checked in advance, because no user would see an automatic rollback being
+ * refused.
  */
 function isPossible({ view }: Moment, service: Pick<Service, 'id' | 'spec'>): boolean {
   try {

@@ -1,4 +1,7 @@
-/** Judges the present version of a service for its history. Pure. */
+/**
+ * Computes the outcome of a service's current version for its revision history: `well` (it has run stably), `failed` or
+ * `untried`. Pure.
+ */
 import type { Millis } from '../../../lib/clock.js';
 import { isJob } from '../../../model/service/job-runs.js';
 import { isUpdatePaused, isUpdating } from '../../../model/service/update-state.js';
@@ -10,7 +13,10 @@ import { hasEnded, isDirty } from '../tasks/task.js';
 
 type Outcome = ServiceRevision['outcome'];
 
-/** Judges a version that gets no more time, since it is replaced or its tasks are stopped. A task that runs counts. */
+/**
+ * Judges a version that gets no more time, because it is being replaced or its tasks are being stopped. Any running
+ * task counts in its favor.
+ */
 export function lastOutcomeOf(moment: Moment, service: Service): Outcome {
   if (service.stopped && isUpdating(service)) return 'untried'; // its update was cut short
   if (service.run_skipped) return 'well';
@@ -18,7 +24,7 @@ export function lastOutcomeOf(moment: Moment, service: Service): Outcome {
   return record === 'well' && isUpdating(service) && hasEarlierTasks(moment, service) ? 'untried' : record;
 }
 
-/** Judges a version that stays. With `again`, the outcome may change at that time without any event. */
+/** Judges a version that stays in use. If `again` is set, the outcome may change at that time without any event. */
 export function outcomeOf(moment: Moment, service: Service): { outcome: Outcome; again?: Millis } {
   const { view, now } = moment;
   if (isJob(service)) return { outcome: lastOutcomeOf(moment, service) };
@@ -30,7 +36,7 @@ export function outcomeOf(moment: Moment, service: Service): { outcome: Outcome;
   const again = times.reduce((next, at) => (at > now ? Math.min(next, at) : next), Infinity);
   const outcome = lastOutcomeOf(moment, service);
   if (again === Infinity) return { outcome };
-  // All tasks must prove that a paused version has recovered. Otherwise, the first one will do.
+  // All tasks must prove that a paused version has recovered. Otherwise, one proven task is enough.
   return isUpdatePaused(service) || times.some((at) => at <= now) ? { outcome, again } : { outcome: 'untried', again };
 }
 

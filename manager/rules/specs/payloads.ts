@@ -1,4 +1,7 @@
-/** The common rules for secrets and configs: names, sizes, allowed changes and users. The messages are swarmkit's. */
+/**
+ * Rules that secrets and configs (together called "payloads") have in common: names, sizes, allowed changes, and which
+ * services use them. The messages are swarmkit's.
+ */
 import { timingSafeEqual } from 'node:crypto';
 import { swarmError } from '../../../lib/errors.js';
 import { plural } from '../../../lib/format.js';
@@ -62,7 +65,7 @@ export const payloadsOf = (view: StoreView, kind: PayloadKind): StoreView['secre
 
 /**
  * Returns the services that use the object: in their specification, in one that an update may still be rolled back to,
- * or in a task of an older version that has not ended.
+ * or in a task of an older version that has not terminated.
  */
 export function usersOf(view: StoreView, kind: PayloadKind, id: string): Service[] {
   return [...view.services.values()].filter(
@@ -70,7 +73,7 @@ export function usersOf(view: StoreView, kind: PayloadKind, id: string): Service
   );
 }
 
-/** Whether the object is in use, but not by the present specification of any service. */
+/** Whether the object is in use, but not by the current specification of any service. */
 export function isLeftOver(view: StoreView, kind: PayloadKind, id: string): boolean {
   const users = usersOf(view, kind, id);
   return users.length > 0 && users.every(({ spec }) => !referencedIds(spec, kind).includes(id));

@@ -4,9 +4,9 @@ import type { UpdateServiceRequest } from '../../../proto/gen/swarm/v1/UpdateSer
 import type { Service, ServiceSpec } from '../../../proto/types.js';
 
 /**
- * Returns the specification with registry credentials. No answer shows the stored ones. So a specification without any
- * keeps those of the present specification, or of the one before (Docker Engine API, ServiceUpdate, registryAuthFrom).
- * They are not kept for an image of another registry.
+ * Returns the specification with registry credentials. API responses never show the stored credentials, so a
+ * specification without any inherits those of the current or the previous specification (Docker Engine API,
+ * ServiceUpdate, registryAuthFrom). They are not inherited for an image from another registry.
  */
 export function withCredentials(
   asked: ServiceSpec,

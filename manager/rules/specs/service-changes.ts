@@ -1,6 +1,6 @@
 /**
- * Computes the changes of an update and a rollback, as pure functions: the specification, the one to return to, and the
- * status of the update.
+ * Pure functions that compute how an update or a rollback changes a service: its specification, its rollback target
+ * (`previous_spec`) and its update status.
  */
 import { rfc3339 } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -22,9 +22,9 @@ import { withLastLogin } from './service-history.js';
 type Change = Pick<Service, 'spec' | 'previous_spec' | 'update_status'>;
 
 /**
- * Rolls back on a user's request. The orchestrator handles this as it does after a failed update (swarmkit, "manually
- * requested rollback"). The two specifications are exchanged, so that a second rollback undoes the first. But a failed
- * specification cannot be returned to.
+ * Computes a rollback that a user requested. The orchestrator handles it like a rollback after a failed update
+ * (swarmkit, "manually requested rollback"). The two specifications are swapped, so that a second rollback undoes the
+ * first. But a failed specification never becomes the rollback target.
  */
 export function rollbackOf(moment: Moment, stored: Service): Change & Pick<Service, 'auto_update_status'> {
   const { previous_spec: previous } = stored;
@@ -33,7 +33,10 @@ export function rollbackOf(moment: Moment, stored: Service): Change & Pick<Servi
   return returnTo(moment, stored, spec);
 }
 
-/** Begins a rollback to `earlier`. The login for the registry does not go back. `isAutomatic`: no user has asked. */
+/**
+ * Computes the start of a rollback to `earlier`. Registry credentials are not rolled back. `isAutomatic` is true if no
+ * user requested the rollback.
+ */
 export function returnTo(
   moment: Moment,
   stored: Service,
@@ -55,10 +58,10 @@ const unforced = ({ task_template: task }: ServiceSpec, before: ServiceSpec): Se
 });
 
 /**
- * Returns undefined if the specification is unchanged, unless the last update was paused or rolled back: then the
- * request means "continue" (Docker reference, "Apply rolling updates to a service"). A paused update always continues,
- * so that its result is judged again and not lost. In the other cases, clearing the status makes the orchestrator begin
- * a new update.
+ * Computes the change for an update request. Returns undefined if the specification is unchanged, unless the last
+ * update was paused or rolled back: then the request means "continue" (Docker reference, "Apply rolling updates to a
+ * service"). A paused update is always resumed, so that its result is evaluated again and not lost. In the other cases,
+ * clearing the status makes the orchestrator begin a new update.
  */
 export function changeOf(moment: Moment, stored: Service, asked: ServiceSpec): Change | undefined {
   if (asked.name !== stored.spec.name) {
@@ -71,11 +74,12 @@ export function changeOf(moment: Moment, stored: Service, asked: ServiceSpec): C
   const isPaused = isUpdatePaused(stored);
   const update_status = isPaused ? begun(moment, 'updating', 'update in progress') : null;
   if (differsInPolicies(stored.spec, spec)) {
-    // This is no new version: a rollback goes where it would have gone, and does not end the backups.
+    // A change of volume policies is not a new version: a rollback keeps its target, and does not turn off the backups.
     const previous_spec = stored.previous_spec && withPoliciesOf(spec, stored.previous_spec);
     return { spec, previous_spec, update_status: isUpdating(stored) ? stored.update_status : update_status };
   }
-  // The first deploy after an upgrade records that an order is unset, which must not cost the way back.
+  // The first deploy after an upgrade records that the update order is unset. That must not replace the rollback
+  // target.
   if (differsInOrderChoice(stored.spec, spec))
     return {
       spec,
@@ -84,7 +88,8 @@ export function changeOf(moment: Moment, stored: Service, asked: ServiceSpec): C
     };
   const aside = isUpdating(stored) ? changedAside(stored.spec, spec) : undefined;
   if (aside) {
-    // The update continues. Otherwise nothing would watch the tasks that it has created, or report a rollback.
+    // The update in progress continues. Otherwise nothing would monitor the tasks that it created, or report a
+    // rollback.
     const { previous_spec: previous } = stored;
     const earlier = previous && aside.volumes ? withPoliciesOf(spec, previous) : previous;
     const previous_spec = earlier && {
@@ -108,7 +113,8 @@ function differsInOrderChoice(before: ServiceSpec, after: ServiceSpec): boolean 
 }
 
 /**
- * Returns the `auto_update_status` after a user's change. A problem with the image or login before no longer applies.
+ * Returns the `auto_update_status` after a user's change. A problem is cleared if the image or credentials have
+ * changed.
  */
 export function autoUpdateStatusAfter({ spec, auto_update_status: status }: Service, next: ServiceSpec) {
   const sourceOf = ({ task_template: { container_spec: container } }: ServiceSpec): string =>
@@ -131,7 +137,7 @@ function withinLimits(stored: ServiceSpec, asked: ServiceSpec): ServiceSpec {
 }
 
 /**
- * Changes of these fields make no new version, and a rollback does not revert them. A change of the update settings
+ * Changes of these fields create no new version, and a rollback does not revert them. A change of the update settings
  * applies to the update in progress: a user may want it to be faster, or to be rolled back if it fails.
  */
 const ASIDE = [
@@ -151,14 +157,20 @@ const ASIDE = [
   'environment_recipe',
 ] as const;
 
-/** Returns the new values of the fields that differ. Undefined: none differs, or other fields differ too. */
+/**
+ * Returns the new values of the unversioned fields that differ. Returns undefined if none differs, or if other fields
+ * differ too.
+ */
 function changedAside(before: ServiceSpec, after: ServiceSpec): Partial<ServiceSpec> | undefined {
   const changed = ASIDE.filter((field) => !sameMessage({ [field]: before[field] }, { [field]: after[field] }));
   const aside = Object.fromEntries(changed.map((field) => [field, after[field]]));
   return changed.length > 0 && sameMessage({ ...before, ...aside }, after) ? aside : undefined;
 }
 
-/** Returns the status of an update that a manager begins. The leader sets the start time later. */
+/**
+ * Returns the status of an update that is just beginning. `undated` tells the leader to replace the start time with the
+ * time of its own clock.
+ */
 export const begun = ({ now }: Moment, state: UpdateStatus['state'], message: string): UpdateStatus => ({
   state,
   message,

@@ -1,4 +1,8 @@
-/** Decides what the history of a service gains and loses. Pure. */
+/**
+ * Maintains the revision history of a service: which revisions are added, updated and pruned. Each revision records an
+ * outcome (whether that version ran stably) and a confinement (which parts of the service come from a user with the
+ * restricted role `deploy`). Pure.
+ */
 import { limits } from '../../../lib/limits.js';
 import { confinementAfter } from '../../../model/access/confined-by.js';
 import { unapprovedAfter } from '../../../model/access/unapproved-hosts.js';
@@ -21,23 +25,25 @@ import { clusterLevel } from '../objects/levels.js';
 import type { Moment } from '../tasks/plan.js';
 import { lastOutcomeOf } from './outcome.js';
 
-/** Why a service gets another specification. Without `confinement`, the service's past decides on that. */
+/**
+ * Who changes a service's specification, and why. If `confinement` is unset, it is derived from the service's history.
+ */
 export interface Origin extends Partial<
   Pick<ServiceRevision, 'author' | 'stack_revision' | 'restores' | 'confinement'>
 > {
   cause: ServiceRevision['cause'];
-  /** The writer knows that the version before has failed. */
+  /** The caller knows that the version being replaced has failed. */
   hasFailed?: boolean;
-  /** A user agrees that the service gets older data than it has last written. */
+  /** The user accepts that the service starts on older data than it last wrote. */
   acceptsOlderData?: boolean | undefined;
 }
 
 export const keepsRevisions = (view: StoreView): boolean => clusterLevel(view) >= REVISIONS_LEVEL;
 
 /**
- * Returns the write of `next`, and that of its revision if it has a new version. They must be one transaction. Whoever
- * may change the version of a service writes it through here. `stored`: undefined for a new service. Throws OLDER_DATA
- * and ROUTE_RESERVED.
+ * Returns the write of `desired`, and the write of its revision if the version is new. They must be committed in one
+ * transaction. All code that may change a service's version must use this function. `stored` is undefined for a new
+ * service. Throws OLDER_DATA and ROUTE_RESERVED.
  */
 export function withRevision(
   moment: Moment,
@@ -51,7 +57,8 @@ export function withRevision(
   if (reserved) throw reserved;
   const write = (object: Service): StoreChange => ({ action: stored ? 'update' : 'create', kind: 'service', object });
   const isNew = !stored || !isSameVersion(stored.spec, next.spec);
-  // The tasks that show the outcome would be gone before the recorder looks.
+  // A service that needs no more tasks gets its outcome recorded now: its tasks would be gone before the background
+  // recorder checks them.
   if (!keepsRevisions(moment.view) || (!isNew && !wantsNoTasks(next))) return [write(next)];
   const { cause, author = '', stack_revision = 0, hasFailed = false } = origin;
   const closed = stored && closing(stored, history, hasFailed ? 'failed' : lastOutcomeOf(moment, stored));
@@ -71,7 +78,10 @@ export function withRevision(
   ];
 }
 
-/** A new epoch tells the scheduler that the service's directories were checked against all writes so far. */
+/**
+ * Raises the service's data epoch if its directories change, or if the user accepts older data. A new epoch tells the
+ * scheduler that the directories were checked against all writes so far.
+ */
 function withDataEpoch(
   moment: Moment,
   stored: Service | undefined,
@@ -84,7 +94,7 @@ function withDataEpoch(
   return isRenewed ? { ...next, data_epoch: computeNextEpoch(moment, stored, acceptsOlderData ?? false) } : next;
 }
 
-/** Returns `wanted` with the record of what in it the role `deploy` has caused. */
+/** Returns `desired` with the record of which of its settings come from a user with the role `deploy`. */
 export function withAuthority(view: StoreView, stored: Service | undefined, wanted: Service, origin: Origin): Service {
   const isRollback = origin.cause === 'rolled_back';
   const restorable = isRollback ? view.serviceRevisions.byService(wanted.id) : [];
@@ -98,8 +108,8 @@ export function withAuthority(view: StoreView, stored: Service | undefined, want
 type RevisionChange = StoreChange & { kind: 'service_revision' };
 
 /**
- * Returns the write that gives the present version its outcome and its confinement, if these are news. It also begins
- * the history of a service that has none.
+ * Returns the write that records the outcome and the confinement in the current revision, or undefined if neither has
+ * changed. For a service without history, the write creates the first revision.
  */
 export function closing(
   service: Service,
@@ -121,7 +131,7 @@ export function closing(
 const revisionOf = ({ id, spec }: Service, number: number, more: Partial<ServiceRevision>): ServiceRevision =>
   makeServiceRevision({ id: `${id}.${number}`, service_id: id, number, spec, ...more });
 
-/** Returns `earlier` with the last login that the service has had for its registry. */
+/** Returns `earlier` with the most recent credentials that the service has had for its registry. */
 export function withLastLogin(view: StoreView, { id, spec }: Service, earlier: ServiceSpec): ServiceSpec {
   const sources = [...view.serviceRevisions.byService(id), { spec }].map(({ spec }) => spec.task_template);
   return {
@@ -130,7 +140,10 @@ export function withLastLogin(view: StoreView, { id, spec }: Service, earlier: S
   };
 }
 
-/** Returns the revisions beyond the limit. The last good one stays, however many have failed since. */
+/**
+ * Returns the revisions that exceed the retention limit. The last good revision is kept, however many have failed
+ * since.
+ */
 export function surplusOf(history: readonly ServiceRevision[]): ServiceRevision[] {
   const good = lastGood(history);
   return history.slice(0, -limits.revisions_kept).filter((revision) => revision !== good);

@@ -1,6 +1,7 @@
 /**
- * The ways in which a service gets a specification, as pure functions. Each checks it against what is stored, and
- * returns one transaction. Users' requests and the leader's deploys both use them.
+ * Pure functions for each way in which a service gets a specification: creation, update and rollback. Each validates
+ * the specification against the store, and returns the changes of one transaction. Both users' requests and the
+ * leader's stack deploys use them.
  */
 import { SwarmError, swarmError } from '../../../lib/errors.js';
 import { STACK_LABEL } from '../../../model/labels.js';
@@ -27,16 +28,16 @@ import { withRevision, type Origin } from './service-history.js';
 const BLANK = makeService({});
 const SKIPPED = { run_skipped: true, update_status: null };
 
-/** Who asks for a change. */
+/** Who requests a change, and what they accept. */
 type Asker = Pick<Origin, 'author' | 'stack_revision' | 'confinement' | 'acceptsOlderData'>;
 
 /**
- * `skipsRun`: the service is a job or migration that has done its work in this version, and does not run.
- * `isAutomatic`: the leader goes back by itself.
+ * `skipsRun`: the service is a job or migration that has already completed in this version, and must not run again.
+ * `isAutomatic`: the leader rolls back without a user's request.
  */
 type Returning = Asker & Pick<Origin, 'restores'> & { skipsRun?: boolean; isAutomatic?: boolean };
 
-/** Completes a specification from a request, and checks all that does not depend on the store. */
+/** Fills in the defaults of a specification from a request, and runs all checks that do not depend on the store. */
 export function readSpec(input: ServiceSpecInput | null | undefined): ServiceSpec {
   if (!input) throw swarmError('MISSING_FIELD', { field: 'spec', expected: 'the specification of a service' });
   const spec = withAllRoutes(withEveryAddress(makeServiceSpec(input)));
@@ -55,14 +56,17 @@ export function creation(
   const stopped =
     by.isStopped === true || joinsStoppedStack(spec, view.services.byStack(spec.labels[STACK_LABEL] ?? ''));
   const service = { ...BLANK, id, stopped, spec: withStoredIds(view, spec), run_skipped: by.skipsRun ?? false };
-  // The name is checked last, as in Docker. Some web interfaces try to create a service that they could not update,
-  // and show the reason of this second refusal.
+  // The name is checked last, as in Docker. Some web interfaces try to create a service that they could not update, and
+  // show the reason of this second error.
   checkAgainstStored(view, { ...service, id: view.services.byName(spec.name)?.id ?? id });
   checkNameFree('service', view.services.byCaselessName(spec.name), spec.name);
   return withRevision(moment, undefined, service, { ...by, cause: 'created' });
 }
 
-/** Returns no change if the service has this specification, no update to continue, and no data to accept. */
+/**
+ * Returns no changes if the service already has this specification, has no update to resume, and has no older data to
+ * accept.
+ */
 export function update(
   moment: Moment,
   stored: Service,
@@ -82,7 +86,10 @@ export function rollback(moment: Moment, stored: Service, by: Asker): StoreChang
   return write(moment, stored, rollbackOf(moment, stored), { ...by, cause: 'rolled_back' });
 }
 
-/** Returns to the version of `earlier`, by `restoredSpec`. Returns no change if the service has that version. */
+/**
+ * Returns the service to the version of `earlier` (see `restoredSpec`). Returns no changes if it already has that
+ * version.
+ */
 export function restoration(moment: Moment, stored: Service, earlier: ServiceSpec, by: Returning): StoreChange[] {
   const spec = restoredSpec(earlier, stored.spec);
   if (isSameVersion(spec, stored.spec)) return [];
@@ -90,7 +97,7 @@ export function restoration(moment: Moment, stored: Service, earlier: ServiceSpe
   return write(moment, stored, change, { ...by, cause: 'rolled_back' });
 }
 
-/** Returns to a kept revision of the service. A job without a schedule runs again, as after any other change. */
+/** Returns the service to a stored revision. A job without a schedule runs again, as after any other change. */
 export function rollbackTo(moment: Moment, stored: Service, number: number, by: Asker): StoreChange[] {
   const history = moment.view.serviceRevisions.byService(stored.id);
   const { name } = stored.spec;
@@ -104,11 +111,14 @@ export function rollbackTo(moment: Moment, stored: Service, number: number, by: 
   }
 }
 
-/** Whether a service whose run was skipped runs with its next specification. */
+/** Whether a service whose run was skipped must run when its specification changes from `before` to `spec`. */
 const runsAgain = (spec: ServiceSpec, before: ServiceSpec): boolean =>
   isJob(spec) ? isNewRun(spec, before) : !sameMessage(meaningOf(spec.task_template), meaningOf(before.task_template));
 
-/** Only jobs count their runs. Otherwise, a task from before the rollback would pass for the new run. */
+/**
+ * Increments `force_update` of a service that is not a job. Only jobs number their runs, so a task from before the
+ * rollback would otherwise be mistaken for the new run.
+ */
 function asNewRun(spec: ServiceSpec, before: ServiceSpec): ServiceSpec {
   const force_update = Math.max(spec.task_template.force_update, before.task_template.force_update + 1);
   return isJob(spec) ? spec : { ...spec, task_template: { ...spec.task_template, force_update } };

@@ -1,13 +1,13 @@
 /**
- * Decides which tasks get no connections because of canaries. It follows from the stored service, so that one commit
- * changes who serves, however many tasks there are. Pure.
+ * Decides which tasks receive no connections during a canary release. The answer is derived from the stored service, so
+ * a single commit switches the traffic of any number of tasks. Pure.
  */
 import { awaitsPromotion, canaryPhase } from '../../../model/service/canary.js';
 import type { Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { isDirty } from './task.js';
 
-/** Whether the task is kept out of virtual addresses, published ports and the names of its service. */
+/** Whether the task is left out of its service's virtual IPs, published ports and DNS names. */
 export function getsNoTraffic(task: Task, view: StoreView): boolean {
   const service = view.services.get(task.service_id);
   if (!service) return task.canary;
@@ -17,6 +17,6 @@ export function getsNoTraffic(task: Task, view: StoreView): boolean {
   return awaitsPromotion(service) && service.spec.canary?.traffic === 0;
 }
 
-/** Whether this change of a service may change the answer for its tasks. */
+/** Whether this change of a service may change the result of `isExcludedFromTraffic` for its tasks. */
 export const changesTraffic = (old: Service, service: Service): boolean =>
   canaryPhase(old) !== undefined || canaryPhase(service) !== undefined;

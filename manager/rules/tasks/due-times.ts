@@ -1,4 +1,7 @@
-/** Finds out which times of a schedule have come, for jobs and automatic updates. Pure. */
+/**
+ * Computes which scheduled runs of a job or an automatic update are due. A schedule is "settled" up to a stored time:
+ * all runs up to that time have been handled. Pure.
+ */
 import { HOUR, parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { nextTime } from '../../../model/service/schedule.js';
 import type { ScheduleStatus } from '../../../proto/gen/swarm/v1/ScheduleStatus.js';
@@ -7,12 +10,12 @@ import type { ScheduleStatus } from '../../../proto/gen/swarm/v1/ScheduleStatus.
  * How late a run may start. A backup or an update may be a little late, but must not run in the middle of the next day.
  */
 const LATE_MAX: Millis = HOUR;
-/** The clock may be set while the job waits. */
+/** The longest wait between two checks of a schedule, since the system clock may be changed during the wait. */
 export const LOOK_AGAIN: Millis = 600_000;
 
 /**
- * Returns the time up to which the schedule is done. Undefined: no leader has followed this schedule yet, or only one
- * whose clock was more than an hour ahead.
+ * Returns the time up to which the schedule is settled. Returns undefined if no leader has processed this schedule yet,
+ * or only a leader whose clock was more than an hour ahead.
  */
 export function settledUntil(
   status: Pick<ScheduleStatus, 'schedule' | 'settled'> | null,
@@ -24,9 +27,10 @@ export function settledUntil(
 }
 
 /**
- * Returns what the schedule requires after the time `settled`, up to which it is done:
- * - `lookAgain`: nothing before this time.
- * - `due`: the last of the times that have come. If both are undefined, it is too late for all of them.
+ * Returns what the schedule requires after the time `settled`:
+ * - `lookAgain`: no run is due; check again at this time.
+ * - `due`: the latest scheduled time that has passed.
+ * If both are undefined, runs were due, but it is too late to start any of them.
  */
 export function nextDue(schedule: string, settled: Millis, now: Millis): { lookAgain?: Millis; due?: Millis } {
   const next = nextTime(schedule, settled);
@@ -35,13 +39,13 @@ export function nextDue(schedule: string, settled: Millis, now: Millis): { lookA
   return due === undefined ? {} : { due };
 }
 
-/** The obstacle to an update may disappear within a minute, or take longer. */
+/** Bounds of the retry delay. Whatever blocks an update may disappear within a minute, or take longer. */
 const RETRY_FIRST: Millis = 60_000;
 const RETRY_MOST: Millis = 600_000;
 
 /**
- * Returns when to retry an automatic update that was due at `settled` and could not begin. The pauses grow until it
- * would be too late. "": not before the next time of the schedule.
+ * Returns when to retry an automatic update that was due at `settled` and could not begin. The delay grows with each
+ * retry. Returns "" if the retry would be too late, or not before the next scheduled time.
  */
 export function retryAt(schedule: string, settled: Millis, now: Millis): string {
   const at = now + Math.min(Math.max(now - settled, RETRY_FIRST), RETRY_MOST);
@@ -50,7 +54,7 @@ export function retryAt(schedule: string, settled: Millis, now: Millis): string 
 
 export const isTooLate = (due: Millis, now: Millis): boolean => now > due + LATE_MAX;
 
-/** Returns the last time of the schedule after `after` and up to `until`. */
+/** Returns the last scheduled time after `after` and up to `until`. */
 function lastTime(schedule: string, after: Millis, until: Millis): Millis | undefined {
   let last: Millis | undefined;
   for (let time = nextTime(schedule, after); time <= until; time = nextTime(schedule, time)) last = time;

@@ -1,3 +1,7 @@
+/**
+ * Defines the input of the leader's decisions, and `ReconcilePlan`, which collects the task and service changes of one
+ * reconciliation of a service.
+ */
 import { rfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { NO_ERROR, taskReason, type TaskError } from '../../../model/reasons.js';
@@ -7,7 +11,7 @@ import { sameMessage } from '../../../proto/objects.js';
 import type { Service, Task, TaskSpec, TaskState, TaskStatus } from '../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 
-/** Input of every decision. */
+/** A view of the store together with the current time: the input of every decision. */
 export interface Moment {
   view: StoreView;
   now: Millis;
@@ -15,19 +19,22 @@ export interface Moment {
 export interface Context extends Moment {
   /** Creates the id of a new object. */
   newId: () => string;
-  /** Without it, canaries are judged by their health alone. */
+  /** Request statistics for judging canaries. Without them, canaries are judged by their health alone. */
   answers?: CanaryAnswers | undefined;
 }
 
-/** The one input that is only in the leader's memory. A new leader gets the last three minutes again. */
+/**
+ * Request statistics of the canary and the stable version. This is the only input that exists in the leader's memory
+ * alone. A new leader receives the last three minutes again.
+ */
 export interface CanaryAnswers {
-  /** Returns the requests to both versions since the service's update began, by period, the oldest first. */
+  /** Returns the requests to both versions since the service's update began, one entry per period, oldest first. */
   ofTrial(service: Service): readonly Sides[];
   /** Returns the time up to which the samples of all connected nodes have arrived. */
   knownUntil(): Millis;
 }
 
-/** Place of one running task: a replica's number, or one node of a global service. */
+/** The position that one running task fills: a replica number, or one node of a global service. */
 export interface Slot {
   place: { slot: number; canary?: boolean } | { node_id: string };
   /**
@@ -37,20 +44,20 @@ export interface Slot {
   tasks: readonly Task[];
 }
 
-/** Why tasks of a service may not start yet. */
+/** The reason why tasks of a service may not start yet: they wait for other services. */
 export interface Waits {
-  /** With counts, such as "waiting for service db to be healthy (0 of 1 tasks)". */
+  /** The reason with counts, such as "waiting for service db to be healthy (0 of 1 tasks)". */
   message: string;
-  /** Without counts, such as "service db to be healthy". */
+  /** The reason without counts, such as "service db to be healthy". */
   summary: string;
-  /** Their names. */
+  /** Names of the awaited services. */
   services: string[];
 }
 
 /** Status message of a task that waits for the scheduler (as in swarmkit). */
 export const PENDING_MESSAGE = 'pending task scheduling';
 
-/** Status of a task in state `new` while only the allocator must handle it. The message is swarmkit's. */
+/** Status of a task in state `new` that only waits for the address allocator. The message is swarmkit's. */
 export const AWAITS_ADDRESSES = { message: 'created', err: '', reason_code: 'awaits_addresses' } as const;
 
 /** Error of an old task that must stop before its successor can start, although the update's order is start-first. */
@@ -58,11 +65,11 @@ export const STOPPED_FIRST: TaskError = {
   err: 'stopped first: its successor needs its place',
   reason_code: 'stopped_first',
 };
-/** Marks a task that ends because its service is stopped. It has no text, since that is no error. */
+/** Marks a task that is shut down because its service is stopped. The text is empty, since this is not an error. */
 export const SERVICE_STOPPED: TaskError = { err: '', reason_code: 'service_stopped' };
-/** Error in `service ps` of a task that stays on a node that is down. */
+/** Error shown by `service ps` for a stranded task: a task that stays assigned to a node that is down. */
 const STRANDED: TaskError = { err: 'its node is down, and no other may run it', reason_code: 'node_down' };
-/** The same, while the task waits for the node with its volume, or while its job may still run on that node. */
+/** Errors for a task that waits a limited time for its down node, which has its volume or may still run its job. */
 const AWAITS_VOLUME: TaskError = {
   err: 'its node is down: waiting up to a minute for it, since its volume would be empty elsewhere',
   reason_code: 'awaits_node',
@@ -73,39 +80,42 @@ const AWAITS_JOB: TaskError = {
 };
 
 const STOP_GRACE_DEFAULT = 10e9; // Docker reference, --stop-grace-period
-/** In nanoseconds. */
+/** Returns the stop grace period in nanoseconds. */
 export const stopGraceOf = ({ container_spec: { stop_grace_period } }: TaskSpec): number =>
   stop_grace_period ?? STOP_GRACE_DEFAULT;
 
-/** One decision about a service: its input, its changes, and when to decide again if no event comes before. */
+/**
+ * The result of reconciling one service: the changes to commit, and when to reconcile again if no event comes first.
+ * The plan also carries the input of the reconciliation, and caches values that many tasks need.
+ */
 export class Plan implements Context {
   readonly view: StoreView;
   readonly now: Millis;
   readonly newId: () => string;
   readonly answers: CanaryAnswers | undefined;
   readonly changes: StoreChange[] = [];
-  /** Time of the next decision. Undefined: after the next change only. */
+  /** When to reconcile again. If undefined, only the next change triggers a reconciliation. */
   wakeAt: Millis | undefined;
-  /** If set, new tasks of the present version wait in the state `new`. */
+  /** If set, new tasks of the current version wait in the state `new`. */
   waits: Waits | undefined;
-  /** The service is starting again after a stop, and has not got past its dependencies yet. */
+  /** Whether the service is starting again after a stop, and has not yet got past the wait for its dependencies. */
   isResuming = false;
-  /** Names of other services whose tasks may cause another decision. */
+  /** Names of other services whose task changes must trigger another reconciliation. */
   readonly heeded: string[] = [];
-  /** Every state change of the service's own tasks may cause another decision. */
+  /** Whether every state change of the service's own tasks must trigger another reconciliation. */
   isAttentive = false;
-  /** A task of the service waits for its node to return, or for another node that may run it. */
+  /** Whether a task of the service waits for its node to return, or for another node that may run it. */
   isStranded = false;
   /**
    * Number of old tasks that this plan stops before their successors start, although the service's order is
    * start-first.
    */
   gaps = 0;
-  /** Ids of the tasks that end through this plan. */
+  /** Ids of the tasks that this plan stops. */
   readonly stopping = new Set<string>();
-  /** Ids of the tasks whose stop waits for another member of their clustered store. */
+  /** Ids of the tasks whose stop waits for another member of their quorum group (such as an etcd cluster). */
   readonly waiting = new Set<string>();
-  /** Task template of the service. Undefined: the service was removed. */
+  /** Task template of the service, or undefined if the service was removed. */
   readonly #template: TaskSpec | undefined;
   readonly #changed = new Set<string>();
   #hasOpenNode: boolean | undefined;
@@ -121,30 +131,30 @@ export class Plan implements Context {
     this.answers = answers;
     this.#template = template;
   }
-  /** Whether the transaction is full. Later decisions make the remaining changes. */
+  /** Whether the transaction is full. Later reconciliations make the remaining changes. */
   get full(): boolean {
     return this.changes.length >= limits.transaction_changes_max;
   }
   wake(at: Millis): void {
     this.wakeAt = Math.min(at, this.wakeAt ?? at);
   }
-  /** Whether a node is open for the plan's service. Calls `look` only once, since many tasks need the result. */
+  /** Whether any node accepts tasks of the service. Caches the result of `compute`, since many tasks need it. */
   hasOpenNode(look: () => boolean): boolean {
     return (this.#hasOpenNode ??= look());
   }
-  /** How long a task of the service's present version must run before old tasks stop for it. Calls `look` only once. */
+  /** Returns how long a task of the current version must run before old tasks are stopped. Caches `compute`. */
   trial(look: () => Millis): Millis {
     return (this.#trial ??= look());
   }
-  /** How many tasks serve in a version that is better tried than the present one. Calls `look` only once. */
+  /** Returns how many tasks serve in a version that is better proven than the current one. Caches `compute`. */
   saferTasks(look: () => number): number {
     return (this.#saferTasks ??= look());
   }
-  /** The service's task that has begun to run last. Calls `look` only once. */
+  /** Returns the service's task that started running most recently. Caches `compute`. */
   lastStarted(look: () => Task | undefined): Task | undefined {
     return (this.#lastStarted ??= { task: look() }).task;
   }
-  /** What restarts wait for, since a dependency is down. Calls `look` only once. */
+  /** Returns what restarts must wait for because a dependency is down. Caches `compute`. */
   outage(look: () => Waits | undefined): Waits | undefined {
     return (this.#outage ??= { waits: look() }).waits;
   }
@@ -152,7 +162,7 @@ export class Plan implements Context {
   updateService(service: Service): void {
     this.changes.push({ action: 'update', kind: 'service', object: service });
   }
-  /** With `waits`, the task stays in the state `new` for that reason. */
+  /** Creates a task. With `blocker`, the task stays in the state `new` for that reason. */
   create(task: Task, waits?: Waits): void {
     const object = waits ? { ...task, status: waitingStatus(task, 'new', waits) } : task;
     this.changes.push({ action: 'create', kind: 'task', object });
@@ -164,13 +174,13 @@ export class Plan implements Context {
   report(task: Task, state: 'new' | 'pending', waits?: Waits): void {
     this.#update(task, { status: { ...waitingStatus(task, state, waits), timestamp: rfc3339(this.now) } });
   }
-  /** Gives up a task that has failed, without counting it as a restart attempt. */
+  /** Shuts down a failed task without counting the failure as a restart attempt. */
   excuse(task: Task): void {
     this.#update(task, { desired_state: 'shutdown', excused: true });
   }
-  /** Sets the desired state. `why` is the reason in `service ps`. */
+  /** Sets the desired state. `cause` is the reason that `service ps` shows. */
   desire(task: Task, state: TaskState, why?: TaskError): void {
-    // The task may have stayed on a node that is down. Its reason for that no longer holds.
+    // If the task was stranded on a down node or waited for a volume, that error no longer applies.
     const reason = taskReason(task.status);
     const hasStayed = reason === 'node_down' || reason === 'awaits_node';
     const hasWaited = state !== 'running' && (reason === 'awaits_volume' || reason === 'volume_held');
@@ -181,20 +191,20 @@ export class Plan implements Context {
     this.#update(task, { status: { ...task.status, ...error }, desired_state: state, awaited_member: null, ...more });
     if (!isWanted({ desired_state: state })) this.stopping.add(task.id);
   }
-  /** Records for which member the task's stop waits. null: for none. */
+  /** Records which member of its quorum group the task's stop waits for. null clears the record. */
   awaitMember(task: Task, awaited_member: Task['awaited_member']): void {
     if (awaited_member) this.waiting.add(task.id);
     if (!sameMessage(awaited_member, task.awaited_member)) this.#update(task, { awaited_member });
   }
-  /** Writes a task unchanged, so that the plan is refused if another writer has come first. */
+  /** Writes a task unchanged as an optimistic lock: the commit fails if another writer has changed the task first. */
   lock(task: Task): void {
     this.#update(task, {});
   }
-  /** Lets a task that found no place start in the place of `old`, after `old` has ended. */
+  /** Lets a task that fits on no node take over the resources of `old`, once `old` has terminated. */
   follow(task: Task, old: Task): void {
     this.#update(task, { follows: old.id });
   }
-  /** Makes an ordinary task of a canary. */
+  /** Turns a canary into an ordinary task. */
   adopt(task: Task): void {
     this.#update(task, { canary: false });
   }
@@ -202,25 +212,25 @@ export class Plan implements Context {
   activate(task: Task, settings: Partial<Task>): void {
     this.#update(task, { ...settings, prepared_ahead: false });
   }
-  /** Records that a task of the present version serves these ports too, or only these. */
+  /** Sets the ports on which an up-to-date task serves routes. */
   route(task: Task, route_ports: number[]): void {
     this.#update(task, { route_ports });
   }
-  /** Lets a job's task count for a later run. */
+  /** Counts a job's task toward a later run of the job. */
   moveToRun(task: Task, iteration: number): void {
     this.#update(task, { job_iteration: { index: iteration } });
   }
-  /** Keeps a task on its drained node, without further replacements. */
+  /** Keeps a task on its drained node, and stops trying to replace it. */
   giveUpMove(task: Task, move_failure: string): void {
     this.#update(task, { move_failure });
   }
-  /** Cancels the request that the task moves to another node. */
+  /** Cancels the request to move the task to another node. */
   stay(task: Task): void {
     this.#update(task, { relocation: null });
   }
   /**
-   * Marks a task that stays on a node that is down, with the reason. With `until`, it waits for the node only until
-   * then.
+   * Marks a task that stays on a node that is down (`unheard`), with the reason. With `until`, the task waits for the
+   * node only until that time.
    */
   strand(task: Task, until?: Millis): void {
     this.isStranded = true;
@@ -238,7 +248,7 @@ export class Plan implements Context {
     if (task.status.err !== why.err) this.#update(task, { status: { ...task.status, unheard: true, ...why } });
   }
 
-  /** Changes a task once. A second change of the same task waits for the next decision. */
+  /** Changes each task at most once per plan. A second change is dropped, and left to the next reconciliation. */
   #update(task: Task, change: Partial<Task>): void {
     if (this.#changed.has(task.id)) return;
     this.#changed.add(task.id);
@@ -246,7 +256,7 @@ export class Plan implements Context {
   }
 }
 
-/** The reason is also in `err`, which `docker service ps` shows. */
+/** Builds the status of a waiting task. The reason is repeated in `err`, which `docker service ps` shows. */
 export function waitingStatus(task: Task, state: 'new' | 'pending', waits?: Waits): TaskStatus {
   const status = { ...task.status, state, awaited_services: [] };
   if (state === 'pending') return { ...status, message: PENDING_MESSAGE, ...NO_ERROR };

@@ -1,4 +1,7 @@
-/** Which services and tasks form a pod. Pure. */
+/**
+ * Determines which services and tasks form a pod, that is, share a network namespace (`network_mode: service:NAME`).
+ * The named service is the "owner", and the services that join its namespace are "members". Pure.
+ */
 import { isJob } from '../../../model/service/job-runs.js';
 import { isReadyForPeers } from '../../../model/task/readiness.js';
 import { isAtLeast, isWanted } from '../../../model/task/state.js';
@@ -6,21 +9,24 @@ import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { isAlive } from './task.js';
 
-/** Returns the services that share the network of this one. Jobs are left out: they only visit a pod. */
+/**
+ * Returns the services that join the network namespace of the named service. Jobs are left out, since they join a pod
+ * only temporarily.
+ */
 export const membersOf = (ownerName: string, view: StoreView): Service[] =>
   [...view.services.byNetworkOwner(ownerName)].filter((member) => !isJob(member));
 
 export const isInPod = (service: Service, view: StoreView): boolean =>
   !isJob(service) && (service.spec.task_template.network_owner !== '' || membersOf(service.spec.name, view).length > 0);
 
-/** Returns the other services that run on the same nodes as this one. */
+/** Returns the other services of the service's pod, which run on the same nodes. */
 export function peersOf(service: Service, view: StoreView): Service[] {
   if (!isInPod(service, view)) return [];
   const name = service.spec.task_template.network_owner || service.spec.name;
   return [view.services.byName(name) ?? [], membersOf(name, view)].flat().filter(({ id }) => id !== service.id);
 }
 
-/** Returns the other wanted tasks in the task's network namespace. */
+/** Returns the other tasks in the task's network namespace that are desired to run. */
 export function peerTasksOf(task: Task, view: StoreView): Task[] {
   const ownerOf = ({ id, owner_task }: Task): string => owner_task?.id ?? id;
   if (!task.owner_task && [...view.services.byNetworkOwner(task.service_name)].length === 0) return [];
@@ -30,8 +36,9 @@ export function peerTasksOf(task: Task, view: StoreView): Task[] {
 }
 
 /**
- * Returns the task whose network namespace a member's task can join now: the one of its node if it has a node, and
- * otherwise that of its slot. A job or a run takes any other if it must. `spec`: that of the member's service.
+ * Returns the owner's task whose network namespace a member's task can join now: the task on the same node if the
+ * member has a node, and otherwise the task in the same slot. A job or a one-off run falls back to any task of the
+ * owner. `spec` is the specification of the member's service.
  */
 export function ownerTaskFor(task: Task, spec: ServiceSpec, view: StoreView): Task | undefined {
   const owner = view.services.byName(task.spec.network_owner);
@@ -46,7 +53,10 @@ export function ownerTaskFor(task: Task, spec: ServiceSpec, view: StoreView): Ta
   return own ?? (takesAny ? [...view.tasks.byService(owner.id)].find(isOpen) : undefined);
 }
 
-/** A VPN client protects the namespace only once it is healthy, so the condition holds for each of its tasks. */
+/**
+ * Whether the member depends on the owner being healthy. This applies to each task of the owner separately, because an
+ * owner such as a VPN client protects its namespace only once it is healthy.
+ */
 export const awaitsHealth = ({ depends_on }: ServiceSpec, ownerName: string): boolean =>
   depends_on.some(({ service, condition }) => service === ownerName && condition === 'healthy');
 

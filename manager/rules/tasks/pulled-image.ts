@@ -3,11 +3,17 @@ import type { PulledImage } from '../../../proto/gen/swarm/v1/PulledImage.js';
 import type { Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/kinds.js';
 
-/** Returns the proof that the task may get its image from another node. */
+/**
+ * Returns the task's pull record: the stored proof that the registry has shown the image to the service's credentials.
+ * Only a task with such a record may get its image from another node.
+ */
 export const pullRecordFor = (
   { services }: Pick<StoreView, 'services'>,
   { service_id, run, spec }: Pick<Task, 'service_id' | 'spec' | 'run'>,
 ): PulledImage | undefined => pullRecordOf(services.get(run?.service_id ?? service_id), spec);
 
-/** Returns whether the node has the task's image afterwards. Without such a proof, it does nothing. */
+/**
+ * Pulls the task's image onto a node, or copies it from another node. Returns whether the node has the image
+ * afterwards. Does nothing if the task has no pull record.
+ */
 export type PullOrCopy = (task: Task, nodeId: string, signal: AbortSignal) => Promise<boolean>;

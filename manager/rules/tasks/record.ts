@@ -1,6 +1,7 @@
 /**
- * Judges how a version of a service has done, by the stored tasks that were made from it. Rollbacks return to the last
- * version that ran well. A later crash loop does not turn a good version into a bad one.
+ * The track record of a version of a service, judged by the stored tasks that were created from it: `well` (the version
+ * has run stably), `failed` or `untried`. Rollbacks return to the last version that is `well`. A later crash loop does
+ * not turn a good version into a bad one.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { groupBy } from '../../../lib/group-by.js';
@@ -23,10 +24,10 @@ import { waitsUntil } from './wait.js';
 
 export type TrackRecord = 'well' | 'failed' | 'untried';
 
-/** Judges the present version. */
+/** Returns the track record of the service's current version. */
 export function recordOf({ view, now }: Moment, service: Service): TrackRecord {
   if (isJob(service)) {
-    // A new version of a job with a schedule begins no run, so the present run may be of an earlier one.
+    // A new version of a scheduled job starts no run, so the current run may belong to an earlier version.
     const tasks = [...view.tasks.byService(service.id)];
     return recordOfRuns(
       service,
@@ -34,18 +35,18 @@ export function recordOf({ view, now }: Moment, service: Service): TrackRecord {
     );
   }
   if (isUpdatePaused(service)) {
-    // A user may have fixed the cause since, without continuing the update.
+    // A user may have fixed the cause in the meantime, without resuming the update.
     const wanted = [...view.tasks.byService(service.id)].filter(isWanted);
     const hasRecovered = wanted.every(
       (task) => !hasEnded(task) && !isDirty(task, service, view) && !isUnwell(task) && provenAt(task, service) <= now,
     );
     return wanted.length > 0 && hasRecovered ? 'well' : 'failed';
   }
-  // Until a deploy may report the version as good, a task that runs proves nothing yet.
+  // While the update is still replacing tasks, a running task only counts once it has run stably.
   const didWell = service.update_status?.state === 'updating' && !isOnlyWatched(service) ? isSteady : didItsWork;
   let record: TrackRecord = 'untried';
   for (const task of view.tasks.byService(service.id)) {
-    // A canary that runs well proves nothing before its promotion. One that fails pauses the update.
+    // A healthy canary proves nothing before its promotion. A failing canary pauses the update.
     if (task.canary || isDirty(task, service, view)) continue;
     if (task.ran_well || (!isUnwell(task) && didWell(task, service, now))) return 'well';
     // The crashed tasks themselves may already be deleted.
@@ -54,7 +55,7 @@ export function recordOf({ view, now }: Moment, service: Service): TrackRecord {
   return record;
 }
 
-/** A job's version is good once one of its runs is complete. That a task has run for long proves nothing. */
+/** A job's version is good once one of its runs is complete. A long-running task proves nothing. */
 function recordOfRuns(job: Service, tasks: readonly Task[]): TrackRecord {
   const own = [...groupBy(tasks, (task) => task.spec_version.index).values()]
     .filter(([first]) => first && isSameTask(first.spec, job.spec.task_template))
@@ -73,14 +74,14 @@ function isComplete(job: Service, run: readonly Task[]): boolean {
 
 const hasFailed = (task: Task): boolean => (endedByItself(task) && !isDone(task)) || task.crashes > 0;
 
-/** Judges the version before. */
+/** Returns the track record of the service's previous version. */
 export function previousRecord(moment: Moment, service: Service): TrackRecord {
   const before = versionBefore(service);
   if (!before) return 'untried';
   return isJob(before) ? recordOfRuns(before, [...moment.view.tasks.byService(service.id)]) : recordOf(moment, before);
 }
 
-/** Returns the service with the version before. */
+/** Returns the service with its previous specification in place of the current one. */
 export function versionBefore(service: Service): Service | undefined {
   const { previous_spec: spec } = service;
   return spec ? { ...service, spec, spec_version: { index: 0 }, update_status: null } : undefined;
@@ -96,8 +97,9 @@ export function statusWithLeftImage({ spec, auto_update_status: status }: Servic
 }
 
 /**
- * Returns the `auto_update_status` after the rollback of an image that no node could pull. The image has not been
- * tried, and the registry may respond again soon, unless it has had too many requests. `err`: why a task was rejected.
+ * Returns the `auto_update_status` after the rollback of an image that no node could pull. The pull is retried, since
+ * the image itself is untested and the registry may recover soon, unless the registry is rate limiting. `err` is the
+ * error of a rejected task.
  */
 export function statusToRetry({ auto_update_status: status }: Service, err: string, now: Millis) {
   if (!status) return null;
@@ -110,9 +112,9 @@ export function statusToRetry({ auto_update_status: status }: Service, err: stri
 }
 
 /**
- * Returns how long a task of the present version must run before old tasks stop for it and the next batch begins. Once
- * one task has run that long, the others need not. A rollback does not wait, because its version has run before.
- * A task's head start does not count.
+ * Returns how long a task of the current version must run before old tasks are stopped and the next batch begins.
+ * Returns 0 once any task has run that long, and for a rollback, whose version has run before. A task's head start (the
+ * time before the engine confirms its health) does not count.
  */
 export function trialOf({ view, now }: Moment, service: Service): Millis {
   if (service.update_status?.state === 'rollback_started') return 0;
@@ -124,7 +126,7 @@ export function trialOf({ view, now }: Moment, service: Service): Millis {
   return trial;
 }
 
-/** Returns what a new task of the slot records about the tasks before it. */
+/** Returns the fields in which a new task of the slot records how its predecessors did. */
 export function pastOf(
   { view, now }: Moment,
   tasks: readonly Task[],
@@ -136,8 +138,8 @@ export function pastOf(
 }
 
 /**
- * Whether the task ran until it was done, until it was stopped, or for long enough. A stop proves nothing if tasks
- * before it crashed.
+ * Whether the task completed, ran until it was stopped, or ran for long enough. Being stopped proves nothing if its
+ * predecessors crashed.
  */
 function didItsWork(task: Task, service: Service, now: Millis): boolean {
   // A very short task is never reported as running.
@@ -145,10 +147,13 @@ function didItsWork(task: Task, service: Service, now: Millis): boolean {
   return task.running_since !== '' && !endedByItself(task) && task.crashes === 0;
 }
 
-/** Whether the task runs, but fails one of its checks. */
+/** Whether the task runs, but fails its readiness or health check. */
 const isUnwell = ({ status }: Task): boolean => status.state === 'running' && (status.not_ready || status.withdrawn);
 
-/** Returns from when on the task's end says nothing about its version. Infinity: it has not started. */
+/**
+ * Returns the time after which a failure of the task no longer counts against its version, or Infinity if the task has
+ * not started.
+ */
 export function provenAt(task: Task, service: Service): Millis {
   const { running_since: since } = task;
   return since === ''

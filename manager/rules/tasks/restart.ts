@@ -1,6 +1,6 @@
 /**
- * The restart policy. It is decided from stored tasks alone, so a new leader decides the same without any memory. The
- * task reaper keeps as many ended tasks as `max_attempts` needs.
+ * Applies the restart policy. Decisions depend on stored tasks alone, so a new leader reaches the same ones without
+ * in-memory state. The task reaper keeps as many terminated tasks as `max_attempts` needs.
  */
 import { nanosToMillis, parseTime, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -13,18 +13,19 @@ import { waitsUntil } from './wait.js';
 // Defaults of the Docker reference ("docker service create", --restart-delay and --restart-condition).
 const DELAY_DEFAULT_MS = 5_000;
 
-// Docker's services have no backoff, so the first restarts have Docker's delays. Later ones follow the restart policies
-// of Docker Engine: the delay begins at 100 ms and doubles each time, until a container has run for 10 s ("docker run",
+// Docker's services have no backoff, so the first restarts use the policy's plain delay. Later restarts follow Docker
+// Engine: the delay begins at 100 ms and doubles each time, until a container has run for 10 s ("docker run",
 // --restart).
 const CRASHES_TOLERATED = 3;
 const BACKOFF_LEAST_MS = 100;
-/** A task that ended with its node or engine is replaced at once, whatever its restart policy is. */
+/** A task that was lost with its node or engine is replaced at once, whatever its restart policy is. */
 const LOST = { delay: 0, max_attempts: 0 };
+/** A task that fails after running this long has not crashed, so the backoff is reset. */
 export const STEADY_MS = 10_000;
 
 /**
- * Returns how long after the end of `task` its replacement may start: the policy's delay, or longer in a crash loop. A
- * policy with `max_attempts` keeps its exact delay. With longer ones, its window might never contain that many
+ * Returns how long after `task` terminated its replacement may start: the policy's delay, or longer in a crash loop. A
+ * policy with `max_attempts` gets no backoff, because with longer delays its window might never contain that many
  * attempts.
  */
 function restartDelay(task: Task, service: Service): Millis {
@@ -36,30 +37,30 @@ function restartDelay(task: Task, service: Service): Millis {
 }
 
 /**
- * Whether the successor of a task that ended by itself is created only when it may start. Usually it is created at
- * once, so that its node prepares it during the delay. But after a task that could not be prepared, this would request
- * a missing image in a tight loop.
+ * Whether the replacement of a failed task is only created after the restart delay. Usually it is created at once, so
+ * that its node prepares it during the delay. But after a task that could not be prepared, that would request a missing
+ * image in a tight loop.
  */
 export const isFollowedLate = (task: Task): boolean => task.status.state === 'rejected' && task.start_after !== '';
 
 /**
- * Returns when the successor of a task that has ended may start. The delay applies only once, whenever the successor is
- * created.
+ * Returns when the replacement of a terminated task may start. The delay applies only once, whether the replacement is
+ * created before or after it.
  */
 export function restartAt(task: Task, service: Service, now: Millis): Millis {
-  const hasPassed = isFollowedLate(task) && !isWanted(task); // the task was given up only after the delay
+  const hasPassed = isFollowedLate(task) && !isWanted(task); // shut down only after the delay
   return waitsUntil(parseTime(task.updated_at), hasPassed ? 0 : restartDelay(task, service), now);
 }
 
-/** Returns how many tasks of the present spec have crashed in a row, up to and including this one. */
+/** Returns how many tasks of the current spec have crashed in a row, up to and including `task`. */
 export function crashesUpTo(task: Task | undefined, service: Service): number {
   const isPresent = task?.spec_version.index === service.spec_version.index;
   return task && isPresent && hasCrashed(task) ? task.crashes + 1 : 0;
 }
 
 /**
- * Whether the task failed before it ran, or soon after. This includes a task that ended with its node or engine, since
- * it may have caused that.
+ * Whether the task failed before it ran, or soon after. This includes a task that was lost with its node or engine,
+ * since the task may have caused that failure.
  */
 export function hasCrashed(task: Task): boolean {
   const { state, unheard } = task.status;
@@ -67,15 +68,15 @@ export function hasCrashed(task: Task): boolean {
   return lifeOf(task) < STEADY_MS;
 }
 
-/** Whether the restart policy replaces a task that ended by itself like this one, as long as attempts are left. */
+/** Whether the restart condition calls for replacing the exited task, provided that attempts are left. */
 function isRestarted({ status, spec, job_iteration }: Task): boolean {
   const condition = spec.restart_policy?.condition ?? 'any';
   if (status.final || condition === 'none') return false;
-  // A job's task does not run again after it ended well, whatever the condition is (as in swarmkit).
+  // A job's task that completed successfully never runs again, whatever the condition is (as in swarmkit).
   return status.state !== 'complete' || (condition === 'any' && job_iteration === null);
 }
 
-/** Whether only the number of attempts decides if a task that ended by itself is replaced. */
+/** Whether the replacement of the exited task depends only on how many restart attempts are left. */
 export const limitsAttempts = (task: Task): boolean =>
   isRestarted(task) && (task.spec.restart_policy?.max_attempts ?? 0) > 0;
 
@@ -83,14 +84,14 @@ export const limitsAttempts = (task: Task): boolean =>
 export const isAttempt = (task: Task): boolean => endedByItself(task) && !task.excused;
 
 /**
- * Whether the restart policy replaces a task that ended by itself. `slot` holds all stored tasks of its slot. Attempts
- * with another version of the service's spec do not count.
+ * Whether the restart policy replaces a task that exited on its own. `slotTasks` holds all stored tasks of its slot.
+ * Attempts with another version of the service's spec do not count.
  */
 export function shouldRestart(task: Task, slot: readonly Task[], now: Millis): boolean {
   if (!isRestarted(task)) return false;
   const policy = task.spec.restart_policy;
   if (!policy || policy.max_attempts === 0 || task.excused) return true;
-  // If the task was given up, the decision of that time still holds.
+  // If the task has been shut down already, evaluate the window as of then, so that the decision does not change.
   const endedAt = isWanted(task) ? now : parseTime(task.updated_at);
   const windowStart = policy.window ? endedAt - nanosToMillis(policy.window) : -Infinity;
   const earlier = slot.slice(0, slot.indexOf(task)).filter((other) => {

@@ -3,14 +3,14 @@ import type { Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { resolveService, resolveTask } from '../objects/resolve.js';
 
-/** What a run is made from. */
+/** The service from which a one-off run (`swarm run`) is created. */
 export interface Origin {
   service: Service;
-  /** The task whose data the user means. Without one, the run chooses. */
+  /** The task whose data the user wants to work on. If unset, the run chooses one. */
   task?: Task;
 }
 
-/** `ref`: a service or, if there is none, one of its tasks. Throws NOT_FOUND. */
+/** Resolves `ref` to a service or, if no service matches, to a task and its service. Throws NOT_FOUND. */
 export function resolveOrigin(view: StoreView, ref: string): Origin {
   try {
     return { service: resolveService(view, ref) };

@@ -1,7 +1,8 @@
 /**
- * Decides which version of a service a slot runs. Usually that is the present one. But while an update is paused,
- * waits for other services or tries canaries, the earlier version continues: its lost tasks are replaced, and it can be
- * moved and scaled. Pure.
+ * Decides which version of a service a slot (a replica's position) runs. Usually that is the current version. But while
+ * an update is paused, waits for other services or tries canaries, the earlier version stays in use: its lost tasks are
+ * replaced, and it can be moved and scaled. A version is represented as a copy of the service with that version's
+ * specification. Pure.
  */
 import { STACK_LABEL } from '../../../model/labels.js';
 import { portsOf } from '../../../model/network/needs.js';
@@ -21,19 +22,19 @@ import { mayContinueWith } from '../directories/older-data.js';
 import { hasTakenOver } from './head-start.js';
 import { isDirty, isRefused, serves } from './task.js';
 
-/** What a task is made from. */
+/** The fields that identify the version from which a task was created. */
 type Source = Pick<Task, 'spec' | 'spec_version' | 'ports' | 'route_ports' | 'confinement'>;
 
 /**
- * Returns the service in the version that the slot with these tasks should run. If a secret, config or network of an
- * earlier version was removed, or it would get older data, it is the present one.
- * `service` must be the stored one, and no result of this function.
+ * Returns the service in the version that the slot with these tasks should run. Falls back to the current version if
+ * the earlier one refers to a removed secret, config or network, or would start on older data.
+ * `service` must be the stored object, not a result of this function.
  */
 export function versionFor(tasks: readonly Task[], service: Service, view: StoreView): Service {
   if (tasks.at(-1)?.canary) return service;
   if ((isUpdatePaused(service) || isPutOff(service)) && migrates(service, view)) return service;
   if (hasFailedToTakeOver(service, view) && !keepsStable(service)) {
-    // A version that has failed is not tried beside the one that serves, nor in new slots.
+    // A failed version is not tried again, neither beside the version that serves nor in new slots.
     const last = lastToServe(tasks, view);
     return last ? versionOf(last, service, view) : (stableVersion(service, view) ?? service);
   }
@@ -42,13 +43,19 @@ export function versionFor(tasks: readonly Task[], service: Service, view: Store
   return serving ? versionOf(serving, service, view) : (stableVersion(service, view) ?? service);
 }
 
-/** An earlier version of a migration must never run by itself, since the schema may be newer. */
+/**
+ * Whether the service is a schema migration. An earlier version of a migration must never be started automatically,
+ * since the schema may be newer.
+ */
 export function migrates({ spec }: Service, view: StoreView): boolean {
   const stack = Array.from(view.services.byStack(spec.labels[STACK_LABEL] ?? ''), (service) => service.spec);
   return isMigrationService(stack, spec);
 }
 
-/** Returns the service in the version that these of its tasks serve: the present one, as soon as one task has that. */
+/**
+ * Returns the service in the version that `tasks` serve. This is the current version as soon as one running task has
+ * it.
+ */
 export function servingVersion(tasks: readonly Task[], service: Service, view: StoreView): Service {
   if (isJob(service.spec)) return service;
   const ordinary = tasks.filter(({ canary }) => !canary);
@@ -57,7 +64,10 @@ export function servingVersion(tasks: readonly Task[], service: Service, view: S
   return guide ? versionOf(guide, service, view) : versionFor(ordinary, service, view);
 }
 
-/** Whether the update is paused. A rollback to a version that has never run well counts as an update. */
+/**
+ * Whether the update is paused. A paused rollback counts too if its target has never run stably, but another revision
+ * has.
+ */
 function hasFailedToTakeOver({ id, spec, update_status: status }: Service, view: StoreView): boolean {
   if (status?.state !== 'rollback_paused') return status?.state === 'paused';
   const good = view.serviceRevisions.byService(id).filter(({ outcome }) => outcome === 'well');
@@ -68,7 +78,7 @@ const versionOf = (task: Task, service: Service, view: StoreView): Service =>
   (isDirty(task, service, view) ? asMadeFrom(task, service, view) : undefined) ?? service;
 
 /**
- * Returns the service in the last version before the present one that ran well. If its history names none, it is the
+ * Returns the service in the last earlier version that ran stably. If the revision history has none, returns the
  * version of the task that served last.
  */
 export function stableVersion(service: Service, view: StoreView): Service | undefined {
@@ -80,7 +90,7 @@ export function stableVersion(service: Service, view: StoreView): Service | unde
   return version;
 }
 
-/** Each slot of a decision asks, and the answer takes a look at all tasks. */
+/** Cached because every slot of a reconciliation needs the stable version, and computing it scans all tasks. */
 const stable = new WeakMap<Service, { index: number; version: Service | undefined }>();
 
 function stableSource(service: Service, view: StoreView): Source | undefined {
@@ -89,7 +99,8 @@ function stableSource(service: Service, view: StoreView): Source | undefined {
   const tasks = [...view.tasks.byService(service.id)].filter(isEarlier);
   const good = lastGood(view.serviceRevisions.byService(service.id).slice(0, -1));
   if (!good) return lastToServe(tasks, view);
-  // Its tasks may have been restarted by force since, which no revision shows. New ones must equal those that run.
+  // The revision's tasks may have been force-restarted since, which creates no revision. New tasks must match the
+  // running ones, so prefer an existing task as the source.
   const { task_template: spec } = good.spec;
   const samples = [...new Map(tasks.map((task) => [task.spec_version.index, task])).values()];
   const sample = samples
@@ -109,7 +120,7 @@ function asMadeFrom(source: Source, service: Service, view: StoreView): Service 
   if (known) return known;
   const endpoint_spec: EndpointSpec = { mode: service.spec.endpoint_spec?.mode ?? 'vip', ports };
   const task_template = withLoginOf(service.spec.task_template, spec);
-  // Tasks take nothing but the ports from routes.
+  // Tasks use only the port of a route, so the other fields need not be restored.
   const routes = source.route_ports.map((port) => makeRoute({ port }));
   const made = {
     ...service,
@@ -122,8 +133,8 @@ function asMadeFrom(source: Source, service: Service, view: StoreView): Service 
 }
 
 /**
- * Earlier versions of each stored service, by the version of the tasks. Each is made only once, because the comparison
- * of two specifications is cached with the object.
+ * Earlier versions of each stored service, keyed by spec version. Each is built only once, because comparisons of
+ * specifications are cached by object identity.
  */
 const earlier = new WeakMap<Service, Map<number, Service>>();
 
@@ -136,8 +147,8 @@ function hasReferences(task_template: Task['spec'], view: StoreView): boolean {
 }
 
 /**
- * Returns the task that runs, or the last one that ended. A successor (`ran_well`) can stand for the task that ran
- * before it, which may already be deleted.
+ * Returns the running task, or else the most recently updated task that has served. A successor with `ran_well` stands
+ * in for its predecessor, which may already be deleted.
  */
 export function lastToServe(tasks: readonly Task[], view: StoreView): Task | undefined {
   const running = tasks.findLast((task) => serves(task, view));
@@ -147,7 +158,7 @@ export function lastToServe(tasks: readonly Task[], view: StoreView): Task | und
     .reduce<Task | undefined>((a, b) => (a && a.updated_at > b.updated_at ? a : b), undefined);
 }
 
-/** Whether the task's successor would have a new version that cannot start at present. */
+/** Whether the task's replacement would have a new version that currently cannot start. */
 export function awaitsBlockedUpdate(task: Task, view: StoreView): boolean {
   const service = view.services.get(task.service_id);
   if (!service || !isDirty(task, versionFor([task], service, view), view)) return false;

@@ -1,4 +1,4 @@
-/** Questions about one task, and the creation of new ones. */
+/** Whether the task is in a terminal state. */
 import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { PORT_CHECKS_LEVEL } from '../../../model/features/table.js';
@@ -21,14 +21,14 @@ import { waitsUntil } from './wait.js';
 export const hasEnded = (task: Task): boolean => isTerminal(task.status.state);
 
 /**
- * Whether the task ended without an order to stop. Only these tasks concern restart policies and failure actions. A
- * task that ended with its node or engine was lost, and is not one of them.
+ * Whether the task terminated without being told to stop. Restart policies and failure actions apply only to such
+ * tasks. A task that was lost with its node or engine (`unheard`) does not count.
  */
 export function endedByItself({ status: { state, unheard } }: Task): boolean {
   return !unheard && isOwnEnd(state);
 }
 
-/** Whether the task ended well, and its policy does not replace it. */
+/** Whether the task completed successfully, and its restart policy does not replace it. */
 export function isDone({ status, job_iteration, spec }: Task): boolean {
   return status.state === 'complete' && (job_iteration !== null || (spec.restart_policy?.condition ?? 'any') !== 'any');
 }
@@ -38,8 +38,8 @@ export const endedWithService = (task: Task | undefined): boolean =>
   task?.desired_state === 'shutdown' && taskReason(task.status) === 'service_stopped';
 
 /**
- * Whether there is no room for the task at present: the scheduler found no node, or the allocator no address. A hold of
- * a volume is no refusal, since it ends by itself.
+ * Whether the task currently cannot be placed: the scheduler found no node, or the allocator no address. Waiting for a
+ * volume hold (a pause for a move, backup or restore) does not count, since a hold ends by itself.
  */
 export function isRefused({ status }: Task): boolean {
   const { state, err } = status;
@@ -61,19 +61,22 @@ export function isAlive(task: Task, view: StoreView): boolean {
   return sent && !hasEnded(task) && !isLost(task, view);
 }
 
-/** Whether the task does its work, as far as the managers know. */
+/** Whether the task is desired to run and is running on a node that is up, as far as the managers know. */
 export function serves(task: Task, view: StoreView): boolean {
   return isWanted(task) && task.status.state === 'running' && !isLost(task, view);
 }
 
-/** Whether the task serves. If it must leave its node, it is replaced before it stops: see relocate.ts. */
+/**
+ * Whether the task is a running replica. If such a task must leave its node, it is moved like in a rolling update
+ * instead of being stopped at once (see relocate.ts).
+ */
 export function movesInTurn(task: Task, service: Service): boolean {
   return Boolean(service.spec.mode.replicated) && task.status.state === 'running' && task.desired_state === 'running';
 }
 
 /**
- * Whether the task is on a node where it must not run: one that is removed, down (unless the task is stranded there),
- * drained, or that does not fit it any more.
+ * Whether the task is on a node where it must not run: the node is removed, down (unless the task is stranded there) or
+ * drained, or no longer meets the task's constraints.
  */
 export function isMisplaced(task: Task, service: Service, view: StoreView, isStranded: boolean): boolean {
   if (task.node_id === '') return false;
@@ -85,9 +88,9 @@ export function isMisplaced(task: Task, service: Service, view: StoreView, isStr
 }
 
 /**
- * Whether the task's node is down, and no other open node may run the task: its constraints may name the node with its
- * data, or the service is global. To replace the task would gain nothing. It may still run there, and continues when
- * the node is back.
+ * Whether the task is stranded: its node is down, and no other available node may run it, for example because its
+ * constraints name the node with its data, or because the service is global. Replacing the task would gain nothing. It
+ * may still be running there, and continues when the node is back.
  */
 export function isStranded(task: Task, service: Service, view: StoreView, hasOpenNode: () => boolean): boolean {
   const node = view.nodes.get(task.node_id);
@@ -97,9 +100,9 @@ export function isStranded(task: Task, service: Service, view: StoreView, hasOpe
 }
 
 /**
- * Returns until when a task waits for its node, which is down, although other nodes may run it. A restart of a daemon,
- * an engine or a host takes little time. On another node, the task would start with an empty volume, or a job would do
- * its work twice. Undefined: the task does not wait.
+ * Returns until when a task waits for its down node although other nodes could run it, or undefined if it does not
+ * wait. A daemon, engine or host restarts quickly, whereas on another node the task would start with an empty volume,
+ * or a job would do its work twice.
  */
 export function awaitsNodeUntil(task: Task, service: Service, view: StoreView, now: Millis): Millis | undefined {
   const node = view.nodes.get(task.node_id);
@@ -110,9 +113,7 @@ export function awaitsNodeUntil(task: Task, service: Service, view: StoreView, n
   return node && returnsUntil(node, now);
 }
 
-/**
- * Returns until when a node that is down is expected back. Undefined: it is not down, or has been down for too long.
- */
+/** Returns until when a down node is expected back, or undefined if it is not down or has been down for too long. */
 export function returnsUntil({ status, reboot }: Node, now: Millis): Millis | undefined {
   if (status.state !== 'down' || status.down_since === '') return undefined;
   const usual = waitsUntil(parseTime(status.down_since), limits.node_patience_ms, now);
@@ -120,25 +121,26 @@ export function returnsUntil({ status, reboot }: Node, now: Millis): Millis | un
   return until > now ? until : undefined;
 }
 
-/** Whether the task belongs to a replicated job and may be at work, whatever its node has reported. */
+/** Whether the task belongs to a replicated job and may be running, whatever its node has reported. */
 function mayDoJob({ job_iteration, slot, status, desired_state }: Task): boolean {
   return job_iteration !== null && slot !== 0 && desired_state === 'running' && isAtLeast(status.state, 'assigned');
 }
 
-/** Whether any node is open for tasks of the service. */
+/** Whether any node accepts tasks of the service, and has a working container runtime. */
 export function hasOpenNode(service: Service, view: StoreView): boolean {
   for (const node of view.nodes.values()) if (takesTasks(node, service) && !hasRuntimeFault(node)) return true;
   return false;
 }
 
 /**
- * Whether the node is open for tasks of the service, and meets its constraints and platforms. Room is not considered.
+ * Whether the node is ready and active, and meets the service's constraints and platforms. Free resources are not
+ * considered.
  */
 export function takesTasks(node: Node, service: Service): boolean {
   return node.status.state === 'ready' && node.spec.availability === 'active' && fitsPlacement(node, service);
 }
 
-/** Whether the task's node does not meet the constraints any more. */
+/** Whether the task's node no longer meets the placement constraints. */
 export function fitsNoMore(task: Task, service: Service, view: StoreView): boolean {
   const node = view.nodes.get(task.node_id);
   // If the service's constraints have changed, its rolling update moves the task instead. A paused node keeps its tasks
@@ -152,8 +154,8 @@ export const isDirty = (task: Task, service: Service, view: StoreView): boolean 
 
 /**
  * Creates a task for a slot (replicated) or a node (global). It begins as `new` if it needs addresses from the
- * allocator or a network to join, and otherwise as `pending`. (In a plan that waits for other services, it always begins as `new`: see
- * dependencies.ts.)
+ * allocator or a network namespace to join, and otherwise as `pending`. (In a plan that waits for other services, it
+ * always begins as `new`: see dependencies.ts.)
  */
 export function newTask(
   { view, newId, now }: Context,
@@ -185,14 +187,14 @@ export function newTask(
     status: { state: 'pending', timestamp: rfc3339(now), message: PENDING_MESSAGE },
     ...wanted,
   });
-  // This must be the service's own object, not a copy, so that the log and the managers' memory hold it only once
-  // (manager/store).
+  // `spec` must be the service's own object, not a copy, so that the raft log and the managers' memory hold it only
+  // once (see manager/store).
   const made: Task = { ...task, spec: service.spec.task_template };
   const isBlocked = needsAddresses(made) || made.spec.network_owner !== '';
   return isBlocked ? { ...made, status: { ...made.status, state: 'new', ...AWAITS_ADDRESSES } } : made;
 }
 
-/** In the order of their creation, oldest first. */
+/** Returns all tasks in the same slot as the given task, oldest first. */
 export function tasksOfSlot(
   view: StoreView,
   { service_id, slot, node_id }: Pick<Task, 'service_id' | 'slot' | 'node_id'>,

@@ -3,21 +3,21 @@ import { monitorOf } from '../../../model/service/monitor.js';
 import { isRollingBack } from '../../../model/service/update-state.js';
 import type { Service, ServiceSpec, UpdateConfig } from '../../../proto/types.js';
 
-/** How a service is updated. */
+/** The settings of a rolling update or rollback, with defaults applied and durations in milliseconds. */
 export interface UpdateRules {
-  /** Number of slots at once. Infinity: all. */
+  /** How many slots are updated at once. Infinity means all. */
   parallelism: number;
   delay: Millis;
-  /** How long the update watches its last task. */
+  /** How long the update monitors its last task. */
   monitor: Millis;
-  /** A task that ends within this time after it began to run has failed. */
+  /** A task that terminates within this time after it started running counts as a failure of the update. */
   failsWithin: Millis;
   failureAction: UpdateConfig['failure_action'];
   maxFailureRatio: number;
   isStartFirst: boolean;
 }
 
-/** Returns the rules that apply. A rollback has its own. */
+/** Returns the service's update settings, or its rollback settings during a rollback. */
 export const rulesOf = (service: Service): UpdateRules =>
   readRules(service.spec, isRollingBack(service) ? 'rollback_config' : 'update_config');
 

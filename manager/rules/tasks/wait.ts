@@ -1,6 +1,6 @@
 /**
- * Waits that begin at a stored time. That time may lie in the future, because the clock was set back or another manager
- * wrote it. These functions at most double such a wait. Pure.
+ * Computes the end of waits that begin at a stored time. That time may lie in the future, because the clock was set
+ * back or another manager wrote it. Such clock skew at most doubles a wait. Pure.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import type { Task } from '../../../proto/types.js';

@@ -9,7 +9,7 @@ import { problem } from './problem.js';
 
 const SUBNET_MOST = 29; // eight addresses, five of them for tasks and services, as with Docker
 const PORT = { least: 1024, most: 49_151 }; // registered ports (RFC 6335, section 6), as in Docker
-const POOLS_MOST = 100; // each new network may search all of them
+const POOLS_MOST = 100; // each new network may search all pools
 
 /**
  * Checks the cluster's address pools, and the port of its overlay networks. Throws INVALID_SPEC, in Docker's
@@ -38,7 +38,10 @@ export function validateAddressing(
     throw problem(`Datapath port number is not in valid range (1024-49151) : ${port}`);
 }
 
-/** Throws INVALID_SPEC for a pool that hosts use entirely. The default one has a fallback for that. */
+/**
+ * Throws INVALID_SPEC for a pool that lies entirely within a subnet that hosts already use. The default pool is exempt,
+ * since it has a fallback.
+ */
 export function checkPoolsUsable(cluster: Pools, nodes: Iterable<Node>): void {
   const used = hostSubnetsOf(nodes);
   for (const pool of cluster.default_addr_pool.filter((each) => each !== DEFAULT_POOL)) {

@@ -14,7 +14,9 @@ import { withRouteSecretIds } from './routes.js';
 import { checkVariables } from './variables.js';
 import { checkTargets } from './volumes.js';
 
-/** Adds the ids of the stored objects that users may name without one. */
+/**
+ * Resolves the networks and route secrets that the specification refers to by name to the ids of the stored objects.
+ */
 export const withStoredIds = (view: StoreView, spec: ServiceSpec): ServiceSpec =>
   withRouteSecretIds(view, withNetworkIds(view, spec));
 

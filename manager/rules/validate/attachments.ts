@@ -1,4 +1,4 @@
-/** Checks the networks of a service's tasks. */
+/** Validates the network attachments of a service's tasks. */
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { isEngineNetwork, usesMesh } from '../../../model/network/needs.js';
@@ -33,7 +33,7 @@ export function checkAttachments(spec: ServiceSpec): void {
     );
 }
 
-/** Returns "host" or "none" if the tasks are in that network of their node. */
+/** Returns "host" or "none" if the tasks are attached to that built-in network of their node. */
 export const meshlessNetwork = ({ task_template: { networks } }: ServiceSpec): string | undefined =>
   networks.find(({ target }) => target === 'host' || target === 'none')?.target;
 
@@ -58,7 +58,8 @@ export function withNetworkIds(view: StoreView, spec: ServiceSpec): ServiceSpec 
 }
 
 /**
- * Throws NETWORK_UNKNOWN unless every target is a stored network, and INVALID_SPEC for one that services may not join.
+ * Throws NETWORK_UNKNOWN unless every target is a stored network, and INVALID_SPEC for a network that services may not
+ * join.
  */
 export function checkNetworksExist(view: StoreView, spec: ServiceSpec): void {
   const targets = spec.task_template.networks.map(({ target }) => target).filter((target) => !isEngineNetwork(target));

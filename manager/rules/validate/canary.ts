@@ -1,3 +1,7 @@
+/**
+ * Validates the canary settings of a service. A canary is a task of the new version that runs beside the old tasks
+ * until it is promoted.
+ */
 import { limits } from '../../../lib/limits.js';
 import { isMeshPort, portsOf } from '../../../model/network/needs.js';
 import { routePortsOf } from '../../../model/route/ports.js';
@@ -32,7 +36,7 @@ function checkTraffic(spec: ServiceSpec, { traffic }: Canary): void {
   }
 }
 
-/** A canary is a second task in its slot, and may get the same node as the first. */
+/** A canary is a second task in its slot, and may be placed on the same node as the old task. */
 function checkRunsBeside(spec: ServiceSpec): void {
   const refusal = (why: string, way: string): Error =>
     problem(`a canary cannot run beside the old task, since ${why}. ${way}, or use no canaries`);

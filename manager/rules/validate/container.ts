@@ -35,7 +35,8 @@ export function checkContainer(container: ContainerSpec): void {
 function checkProcess(container: ContainerSpec): void {
   for (const entry of container.env) {
     if (entry === '' || entry.startsWith('=')) throw problem(`invalid environment variable: ${entry}`);
-    // No container can start with it, and the engine's error would show the value to all who may see tasks.
+    // No container can start with a null character in its environment, and the engine's error would show the value to
+    // everyone who may see tasks.
     if (entry.includes('\0')) {
       throw problem(`the environment variable ${entry.split(/[=\0]/)[0]} contains a null character: remove it`);
     }
@@ -83,7 +84,7 @@ function checkHealth(health: HealthConfig | null): void {
   if (health.retries < 0) throw problem('ContainerSpec: Retries in HealthConfig cannot be negative');
 }
 
-/** Nodes build paths from these values. */
+/** Checks the mounts of project files (files that a deploy uploads). Nodes build file paths from these values. */
 function checkProjectMounts({ project_mounts: all, mounts }: ContainerSpec): void {
   if (all.length > limits.project_mounts_max)
     throw problem(

@@ -2,7 +2,10 @@ import { limits } from '../../../lib/limits.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { checkCount, invalid, isServiceName, knownWord, problem } from './problem.js';
 
-/** Checks the specification alone. A missing service is no error: it may be created later, and tasks wait for it. */
+/**
+ * Checks `depends_on` without the store. A missing service is not an error: it may be created later, and tasks wait for
+ * it.
+ */
 export function checkDependencies(spec: ServiceSpec): void {
   const dependencies = spec.depends_on;
   checkCount('services in depends_on', dependencies, limits.dependencies_max);
@@ -17,8 +20,8 @@ export function checkDependencies(spec: ServiceSpec): void {
 }
 
 /**
- * Throws if `spec` would depend on itself through other services, since none of them could ever start. `specOf` returns
- * the present or future specification of a service.
+ * Throws if `spec` would depend on itself through other services, since none of them could ever start. `findSpec`
+ * returns the current or future specification of a service.
  */
 export function checkDependencyCycle(spec: ServiceSpec, specOf: (name: string) => ServiceSpec | undefined): void {
   const visited = new Set<string>();

@@ -33,8 +33,8 @@ export function checkEndpoint({ endpoint_spec: endpoint, sticky }: ServiceSpec):
 }
 
 /**
- * Replaces the different forms of "every address" by "". Code that compares or publishes ports takes any other value
- * for one particular address.
+ * Replaces wildcard host IPs such as 0.0.0.0 with "". Code that compares or publishes ports treats any other value as
+ * one specific address.
  */
 export function withEveryAddress(spec: ServiceSpec): ServiceSpec {
   const { endpoint_spec: endpoint } = spec;

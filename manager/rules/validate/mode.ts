@@ -6,14 +6,14 @@ import type { Autoscale } from '../../../proto/gen/swarm/v1/Autoscale.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { invalid, problem } from './problem.js';
 
-/** One task may use many processors. */
+/** Above 100, because one task may use many CPUs. */
 const CPU_PERCENT_MAX = 10_000;
 /**
- * Tasks with a CPU limit never exceed it, and often use a little less. The autoscaler adds tasks when they use a tenth
- * more than this.
+ * The highest CPU target for tasks with a CPU limit. Such tasks never exceed their limit, and often use a little less,
+ * but the autoscaler only adds tasks when usage is a tenth above the target.
  */
 const LIMITED_PERCENT_MAX = 80;
-/** From this value on, it is a negative number that was stored as an unsigned one. */
+/** Values from here on are negative numbers that were stored as unsigned integers. */
 const SIGN_LOST = 2 ** 63;
 
 /** Checks the number of tasks, and rejects settings that jobs cannot have. */

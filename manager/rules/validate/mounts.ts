@@ -6,7 +6,7 @@ const PROPAGATIONS = ['', 'private', 'rprivate', 'shared', 'rshared', 'slave', '
 const CONSISTENCIES = ['', 'default', 'consistent', 'cached', 'delegated'];
 const MODE_MAX = 0o7777;
 
-/** The messages are those of the engine, which would refuse the container. */
+/** Checks the container's mounts. The messages are those of the engine, which would otherwise refuse the container. */
 export function checkMounts(mounts: readonly Mount[]): void {
   for (const mount of mounts) knownWord('mount type', mount.type);
   checkMountPaths(mounts, { hasTemplates: true });

@@ -6,8 +6,8 @@ interface Named {
 
 /**
  * Throws NAME_CONFLICT if one of `others` has the same name, ignoring case, as in Docker. DNS ignores case too, so each
- * would get connections for the other. The store's own check is case-sensitive: managers of earlier versions apply the
- * same log, and must reach the same result.
+ * object would get the other's connections. The store's own check is case-sensitive: managers of earlier versions apply
+ * the same log, and must reach the same result.
  */
 export function checkNameFree(kind: 'service' | 'network', others: Iterable<Named>, name: string): void {
   const wanted = name.toLowerCase();

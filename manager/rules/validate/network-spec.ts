@@ -1,4 +1,4 @@
-/** Checks users' specifications of networks. If Docker refuses the same, the message is Docker's. */
+/** Validates the specifications of networks. Where Docker rejects the same input, the message is Docker's. */
 import { swarmError } from '../../../lib/errors.js';
 import {
   blockOf,
@@ -64,7 +64,7 @@ function checkName(name: string): void {
   if (name === '') throw problem('meta: name must be provided');
   if (name.length > limits.name_length_max)
     throw problem(`name must be ${limits.name_length_max} characters or fewer: ${name.slice(0, 99)}`);
-  // Docker Swarm refuses dots, but projects of Compose have them.
+  // Docker Swarm rejects dots, but network names in Compose projects can have them.
   if (!name.split('.').every(isServiceName)) throw problem(`name must be valid as a DNS name component: ${name}`);
   if (ENGINES_OWN.includes(name)) throw problem(`${name} is a pre-defined network and cannot be created`);
   if (name === '0' || name.startsWith('0-')) throw invalid('network name', name, BEFORE_INGRESS);
@@ -78,7 +78,7 @@ const BEFORE_INGRESS =
   'it must not be "0" or begin with "0-", or the network would take the default route of containers from the ingress network, and their ' +
   'published ports would not answer';
 
-/** Other options are stored, but have no effect, as with Docker. */
+/** Checks the MTU and the VXLAN identifier. Other driver options are stored but have no effect, as with Docker. */
 function checkOptions(options: Readonly<Record<string, string>>, ipv6: boolean): void {
   checkLabels(options, 'option');
   const mtu = options[NETWORK_OPTIONS.mtu];
@@ -170,7 +170,8 @@ export function checkNetworkFree(
 }
 
 /**
- * Throws if a service publishes the port of encrypted networks. Nodes would send each other's packets to that service.
+ * Throws if a service publishes the WireGuard port of encrypted networks. That service would receive the traffic
+ * between nodes.
  */
 export function checkWireguardPort(view: StoreView): void {
   const port = wireguardPortOf(dataPathPortOf(view));

@@ -30,7 +30,7 @@ export function validateNodeSpec(spec: NodeSpec): void {
   }
 }
 
-/** Refuses another value or letter case, which would silently allow nothing. */
+/** Rejects the reader label with another value or letter case, which would silently grant nothing. */
 function checkReaderLabel(labels: NodeSpec['labels']): void {
   for (const [name, value] of Object.entries(labels)) {
     if (name.toLowerCase() !== READER_LABEL || allowsReads({ [name]: value })) continue;
@@ -42,7 +42,7 @@ function checkReaderLabel(labels: NodeSpec['labels']): void {
   }
 }
 
-/** A value that this version does not know arrives as a number. */
+/** An enum value that this version does not know is decoded as a number. */
 function checkWord(what: string, value: string | number): void {
   if (typeof value !== 'string') throw problem(`invalid ${what}: "${value}"`);
 }

@@ -1,4 +1,7 @@
-/** Checks services that share a network namespace. A missing owner is no error: tasks wait for it. */
+/**
+ * Validates pods: services that share the network namespace of an owner service (`network_mode: service:NAME`). A
+ * missing owner is not an error: tasks wait for it.
+ */
 import { portsOf } from '../../../model/network/needs.js';
 import { NOT_IN_PODS } from '../../../model/task/pod.js';
 import { NO_STANDBY_IN_PODS } from '../../../model/volume/standby-requirements.js';
@@ -9,7 +12,10 @@ import { peersOf } from '../tasks/pods.js';
 import { invalid, isServiceName, problem } from './problem.js';
 import { asksForStandby } from './standby.js';
 
-/** Checks the specification alone. The engine refuses these settings, since they belong to the namespace. */
+/**
+ * Checks the specification without the store. The engine rejects these settings, since they belong to the owner's
+ * namespace.
+ */
 export function checkNetworkOwner(spec: ServiceSpec): void {
   const { network_owner: owner, networks, container_spec: container } = spec.task_template;
   if (owner === '') return;

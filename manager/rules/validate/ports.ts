@@ -7,9 +7,10 @@ import type { StoreView } from '../../store/types.js';
 import { reservedPorts } from '../networks/reserved-ports.js';
 
 /**
- * Throws PORT_RESERVED for a port that the cluster uses itself, and INGRESS_MISSING for an ingress network that is
- * being removed. What the service already had is accepted, so that other changes of it stay possible. Throws
- * PORT_IN_USE and INGRESS_MISSING like the store. `counts`: whether a service keeps its ports.
+ * Checks the service's published ports against the store. Throws PORT_RESERVED for a port that the cluster uses itself,
+ * PORT_IN_USE for a port of another service, and INGRESS_MISSING if the ingress network is missing or being removed. A
+ * reserved port or a departing ingress network that the service already uses is accepted, so that other changes remain
+ * possible. `keepsPorts` returns whether another service's ports count as taken.
  */
 export function checkPorts(
   view: StoreView,

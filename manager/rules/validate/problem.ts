@@ -1,15 +1,16 @@
+/** Errors and small checks that all validators of specifications share. */
 import { swarmError, SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 
-/** Creates a refusal in Docker's wording, which scripts may search for. */
+/** Creates an INVALID_SPEC error with a free text. Use it for Docker's wording, which scripts may search for. */
 export const problem = (text: string): SwarmError => swarmError('INVALID_SPEC', { problem: text });
 
-/** Creates any other refusal, with the field, its value, and what would be valid. */
+/** Creates an INVALID_FIELD error that names the field, its value, and what would be valid. */
 export function invalid(field: string, value: string | number, expected: string): SwarmError {
   return swarmError('INVALID_FIELD', { field, value, expected });
 }
 
-/** Adds the service's name to a refusal, because a stack has many services. */
+/** Runs `check`, and prefixes its error with the service's name, because a stack has many services. */
 export function ofService<T>(name: string, check: () => T): T {
   try {
     return check();
@@ -23,12 +24,12 @@ export function atLeastZero(field: string, value: number): void {
   if (value < 0) throw invalid(field, value, 'zero or more');
 }
 
-/** A value of an enumeration that this version does not know arrives as a number. */
+/** Rejects an enum value that this version does not know. Such a value is decoded as a number. */
 export function knownWord(field: string, value: string | number): void {
   if (typeof value !== 'string') throw invalid(field, value, 'a value that this version knows');
 }
 
-/** Throws LIMIT_REACHED. */
+/** Throws LIMIT_REACHED if the list has more than `limit` items. */
 export function checkCount(what: string, { length }: readonly unknown[], limit: number): void {
   if (length > limit) throw swarmError('LIMIT_REACHED', { what: `the number of ${what} (${length})`, limit });
 }

@@ -2,6 +2,7 @@ import { GROUP_NAME_FORM, isGroupName } from '../../../model/disruption/members.
 import type { ServiceSpec } from '../../../proto/types.js';
 import { invalid, problem } from './problem.js';
 
+/** Checks `x-quorum`, which groups the members of a clustered store so that they are stopped one at a time. */
 export function checkQuorum({ quorum, mode }: ServiceSpec): void {
   if (!quorum?.group) return;
   if (!isGroupName(quorum.group)) throw invalid('quorum group', quorum.group, GROUP_NAME_FORM);

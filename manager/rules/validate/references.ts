@@ -18,8 +18,8 @@ interface Reference {
 }
 
 /**
- * Checks references to secrets and configs without the store. Throws for an incomplete one, and for two with the same
- * path.
+ * Checks references to secrets and configs without the store. Throws if a reference is incomplete, or if two have the
+ * same target path.
  */
 export function checkReferences(container: ContainerSpec): void {
   const references: Reference[] = [
@@ -72,7 +72,7 @@ function checkFile(kind: string, name: string, file: FileTarget): void {
 
 /**
  * Throws unless each reference matches a stored secret or config, by both id and name. After a rollback, a service may
- * have one that a user has removed. It keeps that, or every change of the service would be refused.
+ * refer to one that a user has removed. That reference is accepted, or every change of the service would be rejected.
  */
 export function checkReferencesExist(view: StoreView, { id, spec }: Pick<Service, 'id' | 'spec'>): void {
   const { configs } = spec.task_template.container_spec;

@@ -3,7 +3,7 @@ import { invalid, problem } from './problem.js';
 
 const CPU_MIN_NANOS = 1e6;
 const MEMORY_MIN_BYTES = 4 * 1024 * 1024;
-/** Engines start no container with a lower limit. */
+/** Engines do not start a container with a lower memory limit. */
 const MEMORY_LIMIT_MIN_BYTES = 6 * 1024 * 1024;
 const SWAPPINESS_MAX = 100;
 
@@ -40,7 +40,7 @@ function checkAmounts({ nano_cpus: cpus, memory_bytes: memory }: Resources): voi
   if (memory !== 0 && memory < MEMORY_MIN_BYTES) throw problem(`invalid memory value ${memory}: Must be at least 4MiB`);
 }
 
-/** A generic resource is either a number of a kind, or one with a name. */
+/** A generic resource is either a count of a kind (gpu=2) or a named resource. */
 function checkGeneric({ generic_resources: resources }: Resources): void {
   const seen = new Set<string>();
   const names = new Set<string>();

@@ -1,4 +1,7 @@
-/** Checks the cluster's settings for proxies and for ACME. No message contains the key of the external account. */
+/**
+ * Validates the cluster's settings for the reverse proxy and for ACME. No message contains the key of the external
+ * account.
+ */
 import { X509Certificate } from 'node:crypto';
 import { swarmError } from '../../../lib/errors.js';
 import { parseBlock } from '../../../lib/ip.js';
@@ -18,8 +21,9 @@ export function checkRouteSettings({ proxy, acme }: RouteSettings): void {
 }
 
 /**
- * Returns the settings after an update. Docker's clients send none, and no client gets the key. Settings without any
- * value are not stored, so that older commands can change the cluster again. Throws for half an external account.
+ * Returns the settings after an update. Omitted settings are kept, since Docker's clients send none, and so is an
+ * omitted key, since no client can read it. Settings without any value are not stored, so that older clients can change
+ * the cluster again. Throws if an external account has only an id or only a key.
  */
 export function nextRouteSettings(asked: RouteSettings, stored: RouteSettings): RouteSettings {
   const [proxy, wanted] = [asked.proxy ?? stored.proxy, asked.acme ?? stored.acme];

@@ -1,4 +1,7 @@
-/** Checks the routes of services. The claims of hosts, paths and ports are in manager/store/routes.ts. */
+/**
+ * Validates the HTTP routes of services. Conflicting claims on hosts, paths and ports are rejected by
+ * manager/store/routes.ts.
+ */
 import type { Millis } from '../../../lib/clock.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { limits } from '../../../lib/limits.js';
@@ -22,7 +25,7 @@ export function checkRoutes(spec: ServiceSpec): void {
   if (fault) refuseIf(fault.route, fault.why);
 }
 
-/** Looks up the secrets that routes know only by name, as those of the label do. Unknown names stay without an id. */
+/** Resolves the secrets that routes name without an id, as routes from a label do. Unknown names stay without an id. */
 export function withRouteSecretIds(view: StoreView, spec: ServiceSpec): ServiceSpec {
   if (spec.routes.flatMap(secretsOfRoute).every(({ secret_id }) => secret_id !== '')) return spec;
   const withId = ({ secret_id, secret_name }: SecretName) => ({
@@ -31,10 +34,10 @@ export function withRouteSecretIds(view: StoreView, spec: ServiceSpec): ServiceS
   return { ...spec, routes: spec.routes.map((route) => mapRouteSecrets(route, withId)) };
 }
 
-/** All that one request does to services. */
+/** All changes that one request makes to services. */
 interface Request {
   specs: readonly ServiceSpec[];
-  /** Names of services. */
+  /** Names of the services to remove. */
   removed?: readonly string[];
 }
 
@@ -45,8 +48,8 @@ interface Owned {
 
 /**
  * Checks the routes of the cluster as they will be after the whole request. The steps of a deploy may break these rules
- * on their way, so they are not checked for each write. What a service already has is accepted, so that other changes
- * of it stay possible.
+ * temporarily, so they are not checked for each write. Routes that a service already has are accepted, so that other
+ * changes of it remain possible.
  */
 export function checkSites(view: StoreView, { specs, removed = [] }: Request, now: Millis): void {
   const storedRoutes = ({ name }: ServiceSpec): Route[] => view.services.byName(name)?.spec.routes ?? [];
@@ -66,7 +69,8 @@ export function checkSites(view: StoreView, { specs, removed = [] }: Request, no
     const before = oneForEachHost(storedRoutes(spec));
     for (const [host, route] of oneForEachHost(spec.routes)) {
       const old = before.get(host);
-      // A service that has the host already may change its certificate. Otherwise services that share one never could.
+      // A service that already has the host may change its certificate. Otherwise, services that share a host could
+      // never change it.
       if (!old) refuseIf(route, disagreement(route, byHost.get(host) ?? []));
       if (old?.secret_id !== route.secret_id) refuseIf(route, secretProblem(route, view, now));
     }
@@ -75,7 +79,7 @@ export function checkSites(view: StoreView, { specs, removed = [] }: Request, no
 
 const ownedBy = ({ name, routes }: ServiceSpec): Owned[] => routes.map((route) => ({ route, owner: name }));
 
-/** The routes of one service agree on the certificate of a host. */
+/** Returns one route per host. That is enough, since the routes of one service agree on a host's certificate. */
 const oneForEachHost = (routes: readonly Route[]): Map<string, Route> =>
   new Map(routes.map((route) => [route.host, route]));
 

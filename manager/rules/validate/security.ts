@@ -32,8 +32,8 @@ export function checkSecurity(container: ContainerSpec): void {
 }
 
 /**
- * Throws for unknown capabilities. Engines refuse them only when they create a container, for one task after another.
- * Capabilities that the service already has are accepted, since users could not even scale it to 0 otherwise.
+ * Throws for unknown capabilities. Engines would reject them only when they create a container, failing one task after
+ * another. Capabilities that the service already has are accepted, since users could not even scale it to 0 otherwise.
  */
 export function checkCapabilityNames(container: ContainerSpec, before?: ContainerSpec): void {
   const known = new Set([...(before?.capability_add ?? []), ...(before?.capability_drop ?? [])]);

@@ -27,15 +27,15 @@ import { checkVolumePolicies } from './volumes.js';
 const specCodec = codec<ServiceSpecInput, ServiceSpec>('ServiceSpec');
 
 /**
- * Throws for the first part of a service's specification that no node could run, or that must be a mistake. If swarmkit
- * refuses the same, the message is swarmkit's.
+ * Throws for the first part of a service's specification that no node could run, or that must be a mistake. Where
+ * swarmkit rejects the same input, the message is swarmkit's.
  */
 export function validateServiceSpec(spec: ServiceSpec): void {
   validateSelf(spec);
   checkReferences(spec.task_template.container_spec);
 }
 
-/** The same for a specification without the ids of its secrets and configs, which may not be stored yet. */
+/** Like `validateServiceSpec`, but skips the references to secrets and configs, which may not be stored yet. */
 export function validateSelf(spec: ServiceSpec): void {
   checkName(spec.name);
   checkLabels(spec.labels);

@@ -1,4 +1,4 @@
-/** Checks services whose volume has `x-standby`. */
+/** Validates services whose volume has `x-standby`, which keeps a synchronous replica of a database on another node. */
 import { unsharedFolders } from '../../../model/host-paths/binds.js';
 import { SHARED_PATHS_LABEL } from '../../../model/labels.js';
 import { storedNetworks } from '../../../model/network/needs.js';
@@ -14,7 +14,7 @@ import type { StoreView } from '../../store/types.js';
 import { roleOf } from '../objects/role.js';
 import { problem } from './problem.js';
 
-/** With fewer, the lost host may take the quorum with it, and no manager could record a failover. */
+/** With fewer managers, losing one host may also lose the quorum, so that no failover could be recorded. */
 const MANAGERS_MIN = 3;
 
 export const asksForStandby = ({ volumes }: ServiceSpec): boolean => volumes.some(({ standby }) => standby);
@@ -54,7 +54,10 @@ function folderFault(spec: ServiceSpec): string | undefined {
   );
 }
 
-/** Without commands in its container, a primary would wait for a lost standby for ever. */
+/**
+ * Throws if a standby needs `exec` to stay on. The managers configure the primary by running commands in its container.
+ * Without them, a primary would wait forever for a lost standby.
+ */
 export function checkExecForStandby(view: StoreView): void {
   const volume = [...view.volumes.values()].find(
     (each) => wantsStandby(each) || (each.in_use && each.standby?.service),
@@ -63,8 +66,8 @@ export function checkExecForStandby(view: StoreView): void {
 }
 
 /**
- * Only for a user who adds the key. Later deploys, automatic rollbacks and restores must also work in a swarm that has
- * lost managers.
+ * Checks that the cluster can run a standby, but only when a user adds `x-standby`. Later deploys, automatic rollbacks
+ * and restores must also work in a swarm that has lost managers.
  */
 export function checkClusterForStandby(view: StoreView, spec: ServiceSpec, before?: ServiceSpec): void {
   if (!asksForStandby(spec) || (before && asksForStandby(before))) return;

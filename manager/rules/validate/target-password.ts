@@ -1,4 +1,8 @@
-/** Refuses the changes after which one password would serve both the managers' backups and the volumes of workers. */
+/**
+ * Rejects changes after which one backup target password would protect both the backups of the managers' state and the
+ * volumes of workers. Workers get the password of their volumes' target, and must not be able to read the managers'
+ * backups.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { PASSWORDS_LEVEL } from '../../../model/features/table.js';
 import {
@@ -16,7 +20,10 @@ import type { StoreView } from '../../store/types.js';
 import { clusterLevel } from '../objects/levels.js';
 import { problem } from './problem.js';
 
-/** For the policy of a volume or a stack. If services have the target already, `swarm status` reports it, and deploys continue. */
+/**
+ * Throws if the backup policy of a volume or a stack may not use the target. If services already use it, deploys
+ * continue, and `swarm status` reports the problem instead.
+ */
 export function checkForVolumes(view: StoreView, target: BackupTarget, user: string): void {
   const holder = reservedFor(view, target);
   if (!holder || !hasWorkers(view) || hasServices(view, target)) return;
@@ -25,13 +32,13 @@ export function checkForVolumes(view: StoreView, target: BackupTarget, user: str
 }
 
 /**
- * Returns a new or changed target, with the record of who knows its password. `isTold`: a worker has just tested it.
- * Throws TARGET_SHARED.
+ * Returns a new or changed target, with the record of who knows its password. `isSentToWorker` is true if a worker has
+ * just tested the target. Throws TARGET_SHARED.
  */
 export function withPasswordChecked(view: StoreView, wanted: BackupTarget, isTold = false): BackupTarget {
   const old = view.backupTargets.get(wanted.id);
   const begins = wanted.spec.managers_schedule !== '' && !old?.spec.managers_schedule;
-  // A new password only wraps the key of a repository again. Whoever had the old one may have kept that key.
+  // A new password only re-encrypts the key of a repository. Whoever had the old password may have kept that key.
   const isSame = old && (hasSamePassword(old.spec, wanted.spec) || holdsManagers(old));
   const own = {
     ...wanted,

@@ -28,7 +28,7 @@ const ALPHABET = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789
 /** Django wants 50 characters for its key, Phoenix wants 64, and bcrypt reads 72 at most. */
 const PASSWORD_LENGTH = 64;
 
-/** Returns them with their names in normal form. Throws INVALID_FIELD and LIMIT_REACHED. */
+/** Validates the settings, and returns them with normalized names. Throws INVALID_FIELD and LIMIT_REACHED. */
 export function parseSettings(set: readonly VariableSetting[]): VariableSetting[] {
   checkCount('stored variables', set, limits.stack_variables_max);
   const limit = limits.variable_bytes_max;
@@ -51,7 +51,7 @@ export function parseSettings(set: readonly VariableSetting[]): VariableSetting[
   }));
 }
 
-/** Throws LIMIT_REACHED. */
+/** Returns the stack's variables after the request. Throws LIMIT_REACHED. */
 export function applySettings(
   view: StoreView,
   { stack, set, remove, imported_file }: Omit<SetStackVariablesRequest, 'dry_run'>,
@@ -91,12 +91,15 @@ export function applySettings(
   };
 }
 
-/** A digest of a sealed value would let its readers try passwords. */
+/**
+ * Returns the digest of an imported value that is being replaced. A sealed (secret) value gets a constant instead,
+ * since its digest would let readers guess the password offline.
+ */
 function digestImport({ isPlain, importDigest, data }: VariableValue, staysPlain: boolean): string {
   return isPlain && staysPlain ? importDigest || digestValue(data) : SEALED_IMPORT;
 }
 
-/** Returns the writes that give a stack these variables, with the values that are new. */
+/** Returns the writes that give a stack these variables, including the secrets for new values. */
 export function storeVariables(view: StoreView, stack: string, next: StackVariables): StoreChange[] {
   const added = [...next.values.values()].filter(({ id }) => !view.secrets.get(id));
   return [

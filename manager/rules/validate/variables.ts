@@ -1,4 +1,4 @@
-/** Keeps stored variables within their stack. */
+/** Ensures that a service only uses stored variables of its own stack. */
 import { readStackLabel } from '../../../model/labels.js';
 import { secretsOfRoute } from '../../../model/route/secrets.js';
 import { isVariableValue, valueNameOf } from '../../../model/variables/names.js';
@@ -23,7 +23,7 @@ export function checkVariables(view: StoreView, spec: ServiceSpec): void {
   ];
   for (const payload of payloads) {
     if (isVariableValue(payload)) throw problem(`${payload.spec.name} is a stored variable, not a secret`);
-    // The task would take the placeholder for its password.
+    // Without the variable, the task would use the unexpanded placeholder as its password.
     const lacking = variablesOfPayload(payload.spec).find(
       (wanted) => !variables.some(({ name, in_files }) => in_files && name === wanted),
     );

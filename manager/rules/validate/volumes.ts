@@ -1,3 +1,4 @@
+/** Validates a service's volume policies: what happens when a volume's node is lost, and how it is backed up. */
 import { messageOf } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { nameSuggestion } from '../../../lib/suggestion.js';
@@ -13,7 +14,7 @@ import type { StoreView } from '../../store/types.js';
 import { atLeastZero, isServiceName, knownWord, problem } from './problem.js';
 import { checkForVolumes } from './target-password.js';
 
-/** Throws for a policy that could not be carried out. One that only has no effect gets a warning instead. */
+/** Throws for a policy that could not be carried out. A policy that merely has no effect gets a warning instead. */
 export function checkVolumePolicies(spec: ServiceSpec): void {
   const seen = new Set<string>();
   for (const policy of spec.volumes) {

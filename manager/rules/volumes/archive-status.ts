@@ -1,4 +1,8 @@
-/** How the archive of a volume's log changes in its record. Pure. */
+/**
+ * Pure updates of the status of a database's WAL archive, which is part of its volume's record. A "receiver" streams
+ * the WAL to another node, from where it is stored in the backup target. A "chain" is one unbroken history of WAL. It
+ * can be restored once it has a base backup.
+ */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { admits } from '../../../model/volume/arbiter.js';
@@ -17,36 +21,39 @@ export const withArchive = (volume: Volume, change: Partial<ArchiveStatus> | nul
   backup_status: { ...volume.backup_status, archive: change && { ...statusOf(volume), ...change } },
 });
 
-/** Returns the fields after the target has got all that the receiver is known to have. */
+/** Returns the changed fields for when the backup target has all WAL that the receiver is known to have. */
 export const allStored = (status: ArchiveStatus): Partial<ArchiveStatus> => ({
   stored_until: status.received_until || status.stored_until,
   stored_position: status.received_position || status.stored_position,
 });
 
-/** Ends the alert about another database in the volume. */
+/** Clears the alert that the volume now contains a different database. */
 export const withDatabaseAccepted = (volume: Volume): Volume =>
   volume.backup_status.archive ? withArchive(volume, { replaced_at: '', replaced_system: '' }) : volume;
 
-/** Returns the volume after a user has put other data into it. Whatever database that is, it begins a new chain. */
+/** Returns the volume after a user has put other data into it. Whatever database that is, it starts a new chain. */
 export const withChainEnded = (volume: Volume, because: string): Volume =>
   volume.backup_status.archive
     ? withArchive(volume, { identity: '', facts: {}, has_base: false, began_because: because })
     : volume;
 
-/** Returns the volume after a backup. */
+/** Returns the volume after a backup. If that is a base backup of the current chain, the chain becomes restorable. */
 export function withBase(volume: Volume, base: Base | undefined): Volume {
   const { chain, restorable_from: from } = statusOf(volume);
   if (base?.chain !== chain) return volume;
   return withArchive(volume, { has_base: true, gap_since: '', restorable_from: from || base.ended });
 }
 
-/** A move changes the generation, but not the data. So the chain continues. */
+/** A move changes the volume's generation but not its data, so the chain continues. */
 export const withSameChain = (before: Volume, moved: Volume): Volume =>
   before.backup_status.archive?.generation === before.generation
     ? withArchive(moved, { generation: moved.generation })
     : moved;
 
-/** Clears the WAL position when the receiver leaves its node: the next receiver does not have that WAL. */
+/**
+ * Returns the changed fields for when the receiver leaves its node. The WAL position is cleared, since the next
+ * receiver does not have that WAL.
+ */
 export const receiverLeft = ({ node_id, left_nodes }: ArchiveStatus): Partial<ArchiveStatus> => ({
   node_id: '',
   received_until: '',
@@ -58,7 +65,9 @@ export const withoutLeftNode = ({ left_nodes }: ArchiveStatus, nodeId: string): 
   left_nodes: left_nodes.filter((id) => id !== nodeId),
 });
 
-/** Returns when the chain's first base backup is tried next. Unlike a scheduled run, it is never given up. */
+/**
+ * Returns when to attempt the chain's first base backup next. Unlike a scheduled backup, it is retried indefinitely.
+ */
 export function baseDueAt({ view, now }: Moment, volume: Volume): Millis {
   const { has_base, began_at } = statusOf(volume);
   if (has_base || !admits(view, volume, 'urgent backup')) return Infinity;

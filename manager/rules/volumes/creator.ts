@@ -1,4 +1,4 @@
-/** Which stack a volume's record belongs to, and whose settings count for it. Pure. */
+/** Decides which stack a volume belongs to (its "creator"), and which services' settings count for it. Pure. */
 import { isForeignVolume, isNamedAfter } from '../../../model/access/volume-owners.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { lastingName } from '../../../model/volume/names.js';
@@ -11,8 +11,9 @@ const listMounts = ({ sample }: VolumeUser, name: string): Mount[] =>
   );
 
 /**
- * Returns the stack whose file defines the volume, or "". It counts until a node reports a label, and so for good if
- * Compose or a user has made the volume. The name must fit, or a holder could adopt a volume that is only shared.
+ * Returns the stack whose file defines the volume, or "". This counts until a node reports the volume's stack label, so
+ * permanently if Compose or a user has created the volume. The volume must be named after the stack, or a user with the
+ * role `deploy` could claim a volume that is only shared with their stack.
  */
 export function findCreator(users: readonly VolumeUser[], name: string): string {
   const stacks = users.flatMap((user) => {
@@ -25,7 +26,10 @@ export function findCreator(users: readonly VolumeUser[], name: string): string 
   return stacks.sort((a, b) => b.length - a.length)[0] ?? '';
 }
 
-/** A service whose tasks the nodes reject must not reach the data by backups and their tests, nor delete backups. */
+/**
+ * Whether the service may mount the volume. If nodes would reject its tasks, the service must not reach the data
+ * through backups and restore tests either, nor delete backups.
+ */
 export const mayMount = (user: VolumeUser, { name, creator }: Pick<Volume, 'name' | 'creator'>): boolean =>
   !listMounts(user, name).some(({ source }) =>
     isForeignVolume({ name, source, creator }, user.service.confinement, user.service.spec.labels),

@@ -11,19 +11,19 @@ import { overrulesHistory } from './slot-volumes.js';
 import { startsBesideOld } from './task-order.js';
 
 /**
- * Returns the node on which a task of the slot last ran with one of the service's present local volumes. Returns "" if
- * there is none, or if the next task runs beside the old one for a short time, since two tasks must not write to one
- * volume. `tasks`: those of the slot, oldest first.
+ * Returns the node on which a task of the slot last ran with one of the service's current local volumes. Returns "" if
+ * there is none, or if the next task briefly runs beside the old one, since two tasks must not write to one volume.
+ * `tasks` are the slot's tasks, oldest first.
  */
 export function dataNodeOf(tasks: readonly Task[], service: Service, view: StoreView): string {
   if (startsBesideOld(tasks, service, view)) return '';
-  // If a slot has failed for long, only tasks that never ran may be left.
+  // If a slot has been failing for a long time, only tasks that never ran may be left.
   return (
     lastWithData(tasks, service)?.node_id ?? tasks.findLast((task) => hasVolumeOf(task, service))?.data_node_id ?? ''
   );
 }
 
-/** Returns the slot's task that last ran with one of the service's present local volumes. */
+/** Returns the slot's task that last ran with one of the service's current local volumes. */
 export function lastWithData(tasks: readonly Task[], service: Service): Task | undefined {
   const ran = tasks.filter((task) => task.running_since !== '' && hasVolumeOf(task, service));
   return ran.findLast((task) => !hasCrashed(task)) ?? ran.at(-1); // a task that crashed has left no data
@@ -35,8 +35,8 @@ function hasVolumeOf(task: Task, service: Service): boolean {
 }
 
 /**
- * Returns until when the slot's next task must wait, because the node with its data is down and will probably return.
- * On another node, the task would start with an empty volume. Undefined: it need not wait.
+ * Returns until when the slot's next task must wait, or undefined if it need not. It waits if the node with its data is
+ * down and will probably return, because on another node it would start with an empty volume.
  */
 export function dataAwaitedUntil(tasks: readonly Task[], service: Service, { view, now }: Moment): Millis | undefined {
   const home = view.nodes.get(dataNodeOf(tasks, service, view));

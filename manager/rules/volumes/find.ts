@@ -1,4 +1,7 @@
-/** Finds volumes, and the tasks that use them. */
+/**
+ * Finds volume records, and the tasks that use them. A record names the node with the "true copy", the authoritative
+ * copy of a local volume. One volume name can have several records if services keep separate data under it.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { someOf } from '../../../lib/some-of.js';
 import { nameSuggestion } from '../../../lib/suggestion.js';
@@ -8,9 +11,9 @@ import type { Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { nodeName, resolveNode } from '../objects/resolve.js';
 
-/** Finds a volume by its name, its id, NODE:NAME, or `exactRef`. Throws NOT_FOUND and VOLUME_AMBIGUOUS. */
+/** Finds a volume by its name, its id, NODE:NAME, or :ID (see `exactRef`). Throws NOT_FOUND and VOLUME_AMBIGUOUS. */
 export function resolveVolume(view: StoreView, ref: string): Volume {
-  // The id of one record of a name is that name. Only this form is sure to find it.
+  // If a name has several records, one of them has that name as its id. Only the form :ID is sure to find that record.
   const exact = ref.startsWith(':') ? view.volumes.get(ref.slice(1)) : undefined;
   if (exact) return exact;
   const at = ref.indexOf(':');
@@ -35,13 +38,15 @@ export function resolveVolume(view: StoreView, ref: string): Volume {
 export const refOf = (view: StoreView, volume: Volume): string =>
   volumeRef(volume, [...view.volumes.byName(volume.name)], namesIn(view));
 
-/** Returns the record of the same name under which the data has its last backup, as after a user has chosen a copy. */
+/**
+ * Returns the other record of the same name that holds the last backup of this data, as after a user has chosen a copy.
+ */
 export function formerRecordOf(view: StoreView, { id, name, backup_status: { restored } }: Volume): Volume | undefined {
   const origin = restored ? view.volumes.get(restored.volume_id) : undefined;
   return origin?.name === name && origin.id !== id ? origin : undefined;
 }
 
-/** Returns an id for a new record: `preferred`, or that with a number. */
+/** Returns an unused id for a new record: `preferred`, with a number appended if necessary. */
 export function freeId(preferred: string, isTaken: (id: string) => boolean): string {
   let id = preferred;
   for (let number = 2; isTaken(id); number++) id = `${preferred}-${number}`;
@@ -54,7 +59,7 @@ export function shownNode(view: StoreView, nodeId: string): string {
   return (node && nodeName(node)) || nodeId;
 }
 
-/** Returns the tasks that may have a container with the true copy, also if its node is down. */
+/** Returns the tasks that may have a container using the true copy, even if its node is down. */
 export function tasksOn(view: StoreView, { name, node_id }: Pick<Volume, 'name' | 'node_id'>): Task[] {
   return [...view.tasks.byVolume(name)].filter(
     (task) => task.node_id === node_id && isAtLeast(task.status.state, 'assigned') && !isTerminal(task.status.state),
@@ -65,12 +70,15 @@ export function tasksOn(view: StoreView, { name, node_id }: Pick<Volume, 'name' 
 export const hasStarted = ({ running_since, status: { state } }: Task): boolean =>
   running_since !== '' || state === 'starting' || state === 'complete';
 
-/** Whether the task may have written to the true copy, and not to an earlier one on that node. */
+/**
+ * Whether the task may have written to the true copy, rather than to an earlier copy on the same node. The mark (a
+ * random id stored beside the files) tells them apart.
+ */
 export function hasUsed(task: Task, { name, node_id, mark }: Volume): boolean {
   if (task.node_id === '' || task.node_id !== node_id || !hasStarted(task)) return false;
   return mark === '' || task.volume_marks[name] === mark || !isTerminal(task.status.state);
 }
 
-/** Returns the stored services whose tasks go to the true copy. */
+/** Returns the stored services that are bound to the record: their tasks are placed on the node with the true copy. */
 export const boundServices = (view: StoreView, { services }: Volume): Service[] =>
   services.flatMap((name) => view.services.byName(name) ?? []);

@@ -1,4 +1,4 @@
-/** Where services have the data of their host folders. Pure. */
+/** Finds the nodes on which services have the data of their bind-mounted host folders. Pure. */
 import { bindsOf, followsData, type Bind } from '../../../model/host-paths/binds.js';
 import { entryOf } from '../../../model/host-paths/entries.js';
 import { isWanted, occupies } from '../../../model/task/state.js';
@@ -15,13 +15,16 @@ const bindOf = (task: Mounter, path: string): Bind | undefined => bindsOf(task).
 const placedWith = (view: StoreView, { id }: Service, path: string): Task[] =>
   [...view.tasks.byService(id)].filter((task) => view.nodes.get(task.node_id) && bindOf(task, path));
 
-/** Returns the task that has last had the chance to write. Those of replicas that were scaled away do not count. */
+/** Returns the last task that could have written to the path. Tasks of replicas that were scaled away do not count. */
 export const lastWriter = (view: StoreView, service: Service, path: string): Task | undefined =>
   placedWith(view, service, path).findLast(
     (task) => hasStarted(task) && task.desired_state !== 'remove' && bindOf(task, path)?.writes,
   );
 
-/** Returns the node of a task that has its room. One that a lost node has never accepted has none. */
+/**
+ * Returns the node on which the service currently has a task with the path. A task that a lost node never accepted does
+ * not count.
+ */
 export function presentNode(view: StoreView, service: Service, path: string): Node | undefined {
   const holds = (task: Task): boolean =>
     isWanted(task) && occupies(task) && (task.status.state !== 'assigned' || !isLost(task, view));
@@ -30,7 +33,7 @@ export function presentNode(view: StoreView, service: Service, path: string): No
 
 /**
  * Returns the nodes on which the service has written to the path, or is about to. There are several only if it had
- * several replicas. Tasks come before records, which the leader writes a moment later.
+ * several replicas. Tasks take precedence over the nodes' records, which the leader writes a moment later.
  */
 export function homesOf(view: StoreView, service: Service, path: string): Node[] {
   const last = view.nodes.get(lastWriter(view, service, path)?.node_id ?? '');
@@ -39,10 +42,10 @@ export function homesOf(view: StoreView, service: Service, path: string): Node[]
   return recorded.length > 0 ? recorded : [presentNode(view, service, path) ?? []].flat();
 }
 
-/** Another service that follows the data of a path. */
+/** Another service that mounts the same path, and whose tasks are placed where that path's data is. */
 export interface Sharer {
   service: Service;
-  /** As it would create one now. */
+  /** The task that the service would create now. */
   task: Mounter;
   writes: boolean;
 }

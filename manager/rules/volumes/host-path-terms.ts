@@ -1,4 +1,7 @@
-/** What a task's bind mounts mean for its placement. Pure. README.md has the rules. */
+/**
+ * Decides how a task's bind mounts restrict its placement: each source path must exist on the node, and a task follows
+ * the data that was written to a path. manager/data/host-paths/README.md has the full rules. Pure.
+ */
 import { someOf } from '../../../lib/some-of.js';
 import { HOST_PATHS_LEVEL } from '../../../model/features/table.js';
 import { bindsOf, followsData, type Bind } from '../../../model/host-paths/binds.js';
@@ -23,9 +26,10 @@ import { homesOf, presentNode, sharersOf, type Sharer } from './host-path-homes.
 
 export interface PathTerm extends Bind {
   /**
+   * What the task needs at the path. `homes` are the nodes with the path's data.
    * - `any`: the path only has to exist.
-   * - `home`: the task needs the data that `homes` have.
-   * - `copy`: it needs a copy of that data, since it only reads, or its constraints exclude `homes`.
+   * - `home`: the task needs the data on one of `homes`.
+   * - `copy`: a copy of that data is enough, since the task only reads, or its constraints exclude `homes`.
    */
   needs: 'any' | 'home' | 'copy';
   homes: readonly Node[];
@@ -36,14 +40,17 @@ export interface PathRefusal {
   cause: 'missing' | 'elsewhere' | 'unmounted';
 }
 
-/** Undefined: the task has no bind mounts that the store knows of. */
+/** Returns undefined if the task has no bind mounts, or the cluster does not track host paths. */
 export function pathTermsOf(task: Task, view: StoreView): PathTerms | undefined {
   const binds = bindsOf(task);
   if (binds.length === 0 || !tracksHostPaths(view.cluster())) return undefined;
   return new PathTerms(view, task, view.services.get(task.run?.service_id ?? task.service_id), binds);
 }
 
-/** Whether nodes are about to be asked. A refusal in that moment would make an update or a drain act on it. */
+/**
+ * Whether some node is about to be asked about the task's paths. Marking the task as unschedulable during that short
+ * time would make an update or a drain act on outdated information.
+ */
 export function hasUncheckedPaths(task: Task, view: StoreView): boolean {
   const binds = bindsOf(task);
   if (binds.length === 0 || !tracksHostPaths(view.cluster())) return false;
@@ -53,7 +60,9 @@ export function hasUncheckedPaths(task: Task, view: StoreView): boolean {
   );
 }
 
-/** Returns the version of the last change that has led to the task: that of its service, or the drain of a node. */
+/**
+ * Returns the store version of the last change that led to the task: an update of its service, or the drain of a node.
+ */
 export function causeOf({ spec_version, replaces }: Task, view: StoreView): number {
   const left = view.nodes.get(view.tasks.get(replaces)?.node_id ?? '');
   return Math.max(spec_version.index, left?.spec_version?.index ?? 0);
@@ -80,7 +89,7 @@ export class PathTerms {
     }));
   }
 
-  /** Terms with the same key refuse the same nodes, with the same words. */
+  /** Instances with the same key reject the same nodes, with the same messages. */
   get key(): string {
     const parts = this.terms.map(({ path, creates, needs, homes }) => [
       path,
@@ -101,7 +110,10 @@ export class PathTerms {
     return this.terms.every((term) => !this.#causeAgainst(term, node));
   }
 
-  /** Returns sets of nodes that come before any ranking, the best first. They must still be allowed. */
+  /**
+   * Returns sets of nodes that take precedence over the scheduler's ranking, best first. A node must still pass
+   * `allows`.
+   */
   preferences(): ReadonlySet<string>[] {
     const service = this.#service;
     if (!service || this.#followed.length === 0) return [];
@@ -143,7 +155,7 @@ export class PathTerms {
         ) ?? ANY
       );
 
-    // A job works on the data of a service, also after that has moved.
+    // A job works on the data of a service, even after that data has moved.
     const visited = isJob(service.spec)
       ? term(
           'home',
@@ -176,7 +188,8 @@ export class PathTerms {
       if (isBare(found) && !found.shared && this.#isMountedOnOtherNode(path)) return 'unmounted';
       return isMissing ? 'missing' : undefined;
     }
-    // A constraint names the copy that a user has made. A reader has no such help to tell it from one that was left.
+    // A writer's constraint identifies the copy that a user has made. A reader has no such hint, so it avoids any
+    // folder that a task has written to, which may be a leftover.
     const isLeft = !writes && (entryOf(node, path)?.written ?? false);
     const isCopy = needs === 'copy' && !isBare(found) && !isLeft;
     if (!isCopy && !homes.some((home) => reachesData(findingOn(home, path), found))) return 'elsewhere';
@@ -194,13 +207,13 @@ export class PathTerms {
 
 const ANY = { needs: 'any', homes: [] } as const;
 
-/** What a node said last may be older than what a task wrote there. */
+/** Whether the node has data at the path. Its last report may be older than what a task wrote there. */
 function holdsData(node: Node, path: string): boolean {
   const entry = entryOf(node, path);
   return entry !== undefined && (hasContent(entry) || (entry.written && (!canAnswer(node) || !isBare(entry))));
 }
 
-/** Returns whether the constraints, the volumes and the paths of another service would let it run on a node. */
+/** Returns a predicate for whether another service's constraints, volumes and paths would let it run on a node. */
 function followableBy({ service, task }: Sharer, view: StoreView): (node: Node) => boolean {
   const terms = new PathTerms(view, task, service, bindsOf(task));
   const volumes = bindingsOf(task, service.spec, view).flatMap(({ volume }) => (volume?.has_data ? volume : []));
@@ -208,7 +221,7 @@ function followableBy({ service, task }: Sharer, view: StoreView): (node: Node) 
     fitsPlacement(node, service) && terms.allows(node) && volumes.every(({ node_id }) => node_id === node.id);
 }
 
-/** For `task why`, and other texts about one node. */
+/** Describes why one node is rejected, for `task why` and similar output. */
 export function refusalText({ term: { path, needs, homes }, cause }: PathRefusal): string {
   if (cause === 'missing') return `it has no ${path}`;
   if (cause === 'unmounted') return `it lacks the network file system that other nodes have at ${path}`;

@@ -1,4 +1,4 @@
-/** What a task's status says while it waits for a path of a host, with the ways to end the wait. Pure. */
+/** Builds the error of a task that waits for a bind-mounted host path, with advice on how to end the wait. Pure. */
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { someOf } from '../../../lib/some-of.js';
 import { exists, findingOn, isBare } from '../../../model/host-paths/entries.js';
@@ -14,8 +14,8 @@ import { troubleOf } from './waits.js';
 const namesOf = (nodes: readonly Node[]): string => someOf(nodes.map(nodeName).sort());
 
 /**
- * Returns why the task has found no node. Undefined: its paths are not the cause. `othersOn`: its other reasons against
- * a node.
+ * Returns the error for a task that fits on no node, or undefined if its paths are not the cause. `listOtherRejections`
+ * returns the reasons against a node that have nothing to do with paths.
  */
 export function pathError(task: Task, view: StoreView, othersOn: (node: Node) => string[]): TaskError | undefined {
   const paths = pathTermsOf(task, view);
@@ -42,7 +42,10 @@ export function pathError(task: Task, view: StoreView, othersOn: (node: Node) =>
 
 const isActive = ({ spec }: Node): boolean => spec.availability === 'active';
 
-/** Returns the reason of a task that stays on its node, which is down. Undefined: another node has its data too. */
+/**
+ * Returns the error for a task that must stay on its down node because of a host folder, or undefined if another node
+ * has the data too.
+ */
 export function whyWithFolder(task: Task, view: StoreView): TaskError | undefined {
   const paths = pathTermsOf(task, view);
   const node = view.nodes.get(task.node_id);
@@ -52,7 +55,7 @@ export function whyWithFolder(task: Task, view: StoreView): TaskError | undefine
   return hasOtherPlace ? undefined : awaitsFolder(task, term, node, []);
 }
 
-/** The ways that lose no data come first. */
+/** Creates the error for a task whose data is on a node that cannot run it. Remedies that lose no data come first. */
 function awaitsFolder(task: Task, { path }: PathTerm, node: Node, refusals: readonly string[]): TaskError {
   const name = shellQuote(nodeName(node));
   const steps = copySteps(task.service_name, path, { needsConstraint: true });
@@ -72,12 +75,12 @@ function awaitsFolder(task: Task, { path }: PathTerm, node: Node, refusals: read
 interface Lack extends PathRefusal {
   /** The nodes that the task could run on otherwise. */
   lacking: readonly Node[];
-  /** The term that ties it to them. */
+  /** The path requirement that pins the task to those nodes, if any. */
   home: PathTerm | undefined;
   othersOn: (node: Node) => string[];
 }
 
-/** Never advises to create a folder if some node has it. */
+/** Describes why the nodes lack the path or its data. Never advises creating a folder if some node has it. */
 function lackText(task: Task, view: StoreView, { term, cause, lacking, home, othersOn }: Lack): string {
   const { path, homes } = term;
   const [only, more] = lacking;

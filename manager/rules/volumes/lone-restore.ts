@@ -1,4 +1,7 @@
-/** One member of a clustered store is not restored alone: it would forget writes and votes that its peers rely on. Pure. */
+/**
+ * Prevents restoring a single member of a clustered store (such as etcd) by itself: it would forget writes and votes
+ * that its peers rely on. Pure.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { wantsNoTasks } from '../../../model/service/stopped.js';
 import {
@@ -18,7 +21,7 @@ export function findProtectedMembership(view: StoreView, volume: Volume): StoreM
 
 /**
  * A user may restore the members of a stopped store one by one, unless they need the same dump, which only a backup set
- * gives them. Throws RESTORE_LONE_MEMBER, or RESTORE_IMPOSSIBLE for an automatic restore.
+ * (the backup of a whole stack) provides. Throws RESTORE_LONE_MEMBER, or RESTORE_IMPOSSIBLE for an automatic restore.
  */
 export function checkLoneRestore(view: StoreView, volume: Volume, { isAutomatic }: { isAutomatic: boolean }): void {
   const membership = findProtectedMembership(view, volume);

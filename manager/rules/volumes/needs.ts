@@ -1,4 +1,8 @@
-/** What the records of volumes demand of a task. The scheduler and the orchestrator apply the same rules. Pure. */
+/**
+ * Derives from the volume records which data a task needs. The scheduler and the orchestrator apply the same rules. A
+ * record names the node with the "true copy" (the authoritative copy of a local volume), and a "hold" temporarily stops
+ * the volume's tasks for a move, backup or restore. Pure.
+ */
 import { isJob } from '../../../model/service/mode.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { effectivePolicy } from '../../../model/stack/backup.js';
@@ -17,9 +21,11 @@ import { hasStarted, hasUsed, tasksOn } from './find.js';
 
 /** A volume whose true copy a task needs. */
 export interface Need extends Binding {
-  /** The task waits for the true copy. Otherwise it goes elsewhere if it must, and the volume is split. */
+  /**
+   * If true, the task waits for the true copy. Otherwise it may start on another node, and the copies diverge (split).
+   */
   isStrict: boolean;
-  /** The task may write to it beside others of its service. */
+  /** Whether the task may write to the volume at the same time as other tasks of its service. */
   isShared: boolean;
 }
 export interface KnownNeed extends Need {
@@ -39,7 +45,7 @@ export const isKnown = (need: Need): need is KnownNeed => need.volume?.survey ==
 
 function isStrict({ name, volume }: Binding, task: Mounter, { spec }: Service, view: StoreView): boolean {
   if (volume && (isRelocating(volume) || (isJob(spec) && isOfService(volume, view)))) return true;
-  // The record gets a new choice of the service only with the next commit.
+  // A policy that the service has just chosen reaches the record only with the next commit, so consult both.
   const [asked] = namedVolumes(spec.task_template)
     .filter((source) => lastingName(source, task) === name)
     .flatMap((source) => effectivePolicy(spec, source) ?? []);
@@ -49,7 +55,7 @@ function isStrict({ name, volume }: Binding, task: Mounter, { spec }: Service, v
   return policies.some((policy) => onLossOf({ policy }, view.cluster()) !== 'empty');
 }
 
-/** Whether the data is that of a service, which may have been removed, and not only of jobs. */
+/** Whether the data belongs to a service (possibly a removed one), and not only to jobs. */
 export function isOfService(volume: Volume, view: StoreView): boolean {
   const isService = (name: string): boolean => {
     const spec = view.services.byName(name)?.spec;
@@ -70,8 +76,8 @@ export function hasHome(volume: Volume, view: StoreView): boolean {
 }
 
 /**
- * Whether the user's copy on the node may replace the true one. It may if a drain or constraints keep the task away
- * from the true one, as after "volume cp" and a new constraint.
+ * Whether a copy that a user has put on the node may become the true copy. It may if a drain or constraints keep the
+ * task away from the current true copy, as after "volume cp" and a new constraint.
  */
 export function mayTakeCopy(volume: Volume, nodeId: string, service: Service, view: StoreView): boolean {
   const home = view.nodes.get(volume.node_id);
@@ -81,21 +87,24 @@ export function mayTakeCopy(volume: Volume, nodeId: string, service: Service, vi
   return home.spec.availability === 'drain' || !fitsPlacement(home, service);
 }
 
-/** A backup need not end a console that only reads. */
+/** Whether the task may keep running during a hold. A backup need not stop a one-off run that only reads. */
 export const staysDuringHold = (task: Task, volume: Volume): boolean =>
   task.run !== null && !isRelocating(volume) && !writesTo(task, volume.name);
 
 /** Whether both tasks write to the volume, so that they must not run on one copy at the same time. */
 export const bothWrite = (a: Mounter, b: Mounter, name: string): boolean => writesTo(a, name) && writesTo(b, name);
 
-/** Returns the record of the name whose true copy is on the node, and which is held. */
+/** Returns the record with this name whose true copy is on the node, if it has a hold. */
 export const withHoldOn = (view: StoreView, name: string, nodeId: string): Volume | undefined =>
   [...view.volumes.byName(name)].find(({ hold, node_id }) => hold && nodeId !== '' && node_id === nodeId);
 
-/** Whether the task is on a copy that its record has replaced, or does not know. A fork may be used. */
+/**
+ * Whether the task runs on a copy that the record has replaced, or does not know. A forked copy, on which a task
+ * started under `x-on-loss: empty`, may be used.
+ */
 export function isOnWrongCopy(task: Task, { volume }: KnownNeed): boolean {
   if (task.node_id === '' || task.node_id === volume.node_id) return false;
   if (copyOn(volume, task.node_id)) return isReplacedOn(volume, task.node_id);
-  // A job may have begun before it joined the record.
+  // A job may have started before it was bound to the record.
   return task.job_iteration === null || !hasStarted(task);
 }

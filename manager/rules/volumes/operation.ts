@@ -1,4 +1,7 @@
-/** How an operation begins and ends in a volume's record. Pure. */
+/**
+ * Begins and ends operations (moves, backups, restores and restore tests) in a volume's record. An operation may place
+ * a "hold", which stops the volume's tasks for a limited time. Pure.
+ */
 import { assert } from '../../../lib/assert.js';
 import { millisToNanos, parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { cut } from '../../../lib/cut.js';
@@ -14,7 +17,7 @@ import { checkLoneRestore } from './lone-restore.js';
 
 export const updated = (object: Volume): StoreChange => ({ action: 'update', kind: 'volume', object });
 
-/** Returns the stored records that have the operation of this one. Most operations have only one. */
+/** Returns all stored records that share this volume's operation. Most operations have only one. */
 export function sharingOperation(view: StoreView, { id, operation }: Volume): Volume[] {
   if (!operation) return [];
   return (operation.volumes.length > 0 ? operation.volumes : [id])
@@ -22,18 +25,21 @@ export function sharingOperation(view: StoreView, { id, operation }: Volume): Vo
     .filter((volume) => volume.operation?.id === operation.id);
 }
 
-/** Returns the mark for the copy that the present attempt fills. */
+/** Returns the mark (the id stored beside a copy's files) for the copy that the current attempt fills. */
 export const markOf = ({ id, attempts }: VolumeOperation): string => `${id}-${attempts}`;
 
-/** Returns the volume without the operation that the request preempts. Throws as `checkAdmits`. */
+/**
+ * Returns the volume ready for `request`: its current operation is ended if the request preempts it. Throws the errors
+ * of `checkAdmits`.
+ */
 export function clearedFor({ view, now }: Moment, volume: Volume, request: DataRequest): Volume {
   checkAdmits(view, volume, request);
   return verdictOn(request, activityOf(volume, view)) === 'preempt' ? ended(volume, preemptedBy(request), now) : volume;
 }
 
 /**
- * Returns the volume with a new operation, which the leader then begins. `alone`: a user wants to restore it even if it
- * belongs to one member of a clustered store. Throws as `checkAdmits` and `checkLoneRestore`.
+ * Returns the volume with a new operation, which the leader then begins. With `alone`, the volume is restored even if
+ * it belongs to one member of a clustered store. Throws the errors of `checkAdmits` and `checkLoneRestore`.
  */
 export function withOperation(
   moment: Moment,
@@ -49,11 +55,11 @@ export function withOperation(
   return { ...free, operation: makeVolumeOperation({ ...input, requested_at: rfc3339(moment.now), progress }) };
 }
 
-/** Lets a move that is under way stop its tasks, whatever that means for their clustered store. */
+/** Returns the write that lets a move in progress stop its tasks, even if their clustered store loses its quorum. */
 export const forceMove = ({ operation, ...volume }: Volume): StoreChange =>
   updated({ ...volume, operation: operation && { ...operation, ignores_quorum: true } });
 
-/** Returns the volume with its tasks free to run. */
+/** Returns the volume without its hold, so that its tasks may run. The hold's duration is added to the operation. */
 export function released(volume: Volume, now: Millis): Volume {
   const { hold, operation } = volume;
   // A new volume is held too, but no task waits for it.
@@ -63,7 +69,7 @@ export function released(volume: Volume, now: Millis): Volume {
   return { ...volume, hold: null, operation: { ...operation, paused } };
 }
 
-/** Returns the volume after its operation. */
+/** Returns the volume with its operation moved into the history, and its hold released. */
 export function ended(
   volume: Volume,
   end: Pick<VolumeOperation, 'state' | 'message'> & { warnings?: readonly string[] },
@@ -71,7 +77,7 @@ export function ended(
 ): Volume {
   const { operation, history, ...rest } = released(volume, now);
   if (!operation) return volume;
-  // The message may be a node's. If the store refused it as too large, the hold would never end.
+  // The message may come from a node. If the store rejected it as too large, the hold would never end.
   const message = cut(end.message, limits.status_text_bytes_max);
   const warnings = (end.warnings ?? [])
     .slice(0, limits.volume_warnings_max)

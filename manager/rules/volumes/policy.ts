@@ -1,4 +1,4 @@
-/** The policy of a volume's record, from what its services and their stacks ask for. Pure. */
+/** Computes the policy of a volume's record from the policies of its services and their stacks. Pure. */
 import { STACK_LABEL } from '../../../model/labels.js';
 import { localVolumes } from '../../../model/service/local-volumes.js';
 import { isJob } from '../../../model/service/mode.js';
@@ -10,14 +10,17 @@ import type { OnLoss, Service, ServiceSpec, VolumePolicy } from '../../../proto/
 
 export interface VolumeUser {
   service: Service;
-  /** One of its tasks with the volume, or the one that it would have. */
+  /** One of the service's tasks that mounts the volume, or the task that the service would create. */
   sample: Mounter;
 }
 
 /** The safest choice first. */
 const ON_LOSS: readonly OnLoss[] = ['wait', 'restore', 'empty'];
 
-/** Returns what the users ask for together. A job's policy counts last, since its tasks can run no commands. */
+/**
+ * Returns the combined policy of all services that use the volume. A job's policy has the lowest priority, since no
+ * commands can run in its tasks.
+ */
 export function policyOf(users: readonly VolumeUser[], name: string): VolumePolicy {
   const ordered = users.toSorted((a, b) => Number(isJob(a.service.spec)) - Number(isJob(b.service.spec)));
   const asked = ordered.flatMap(({ service: { spec }, sample }) =>
@@ -45,7 +48,10 @@ export function policyOf(users: readonly VolumeUser[], name: string): VolumePoli
 export const stacksOf = (users: readonly VolumeUser[], name: string): string[] =>
   [...new Set(coveringSpecs(users, name).flatMap(({ labels }) => labels[STACK_LABEL] ?? []))].sort();
 
-/** A stack that only reads what others write must neither stop them nor take their data back. */
+/**
+ * Returns the services whose stack's backups cover the volume. If any service writes to it, only writers count: a stack
+ * that only reads must neither stop the writers nor restore older data over theirs.
+ */
 function coveringSpecs(users: readonly VolumeUser[], name: string): ServiceSpec[] {
   const writers = users.filter(({ sample }) => writesTo(sample, name));
   const covers = ({ service: { spec }, sample }: VolumeUser): boolean =>

@@ -1,4 +1,9 @@
-/** Keeps the records of one volume name in step with its services and tasks. Pure. */
+/**
+ * Reconciles the records of one volume name with the services and tasks that mount it. Each record stands for one body
+ * of data, and names the node with its "true copy" (the authoritative one). A service is "bound" to a record if its
+ * tasks must go to that copy. A service with several tasks is unbound, and each of its nodes gets a record of its own.
+ * A "split" copy has diverged from the true copy. Pure.
+ */
 import { groupBy } from '../../../lib/group-by.js';
 import { limits } from '../../../lib/limits.js';
 import { OWNERS_LEVEL, PURPOSES_LEVEL } from '../../../model/features/table.js';
@@ -32,15 +37,15 @@ import { policyOf, stacksOf, type VolumeUser } from './policy.js';
 
 /** A service that mounts the volume. */
 interface User extends VolumeUser {
-  /** Its tasks with the volume, oldest first. */
+  /** The service's tasks that mount the volume, oldest first. */
   tasks: readonly Task[];
-  /** Whether its tasks go to a true copy. Otherwise each uses that of its node. */
+  /** Whether the service's tasks go to a true copy. Otherwise each task uses the copy on its own node. */
   isBound: boolean;
-  /** Whether it has `x-shared`. */
+  /** Whether the service has `x-shared`, which lets several tasks use one true copy at the same time. */
   shares: boolean;
 }
 
-/** Returns the changes for the records of this name. `now`: RFC 3339. */
+/** Returns the changes for the records of this name. `now` is an RFC 3339 time. */
 export function trackVolume(view: StoreView, name: string, now: string): StoreChange[] {
   const stored = [...view.volumes.byName(name)];
   const records = new Records(view, name, stored);
@@ -61,8 +66,9 @@ export function trackVolume(view: StoreView, name: string, now: string): StoreCh
 }
 
 /**
- * Records follow tasks, so a service that was deployed with 0 replicas is in none. Returns the record with such services
- * and their policy, if it has no other. A restore needs their image, their `load` and their constraints.
+ * Returns an unused record as if the idle services that mount it were bound to it, with their policy. Records are
+ * derived from tasks, so a service that was deployed with 0 replicas is in no record. But a restore needs its image,
+ * its `load` command and its constraints.
  */
 export function withIdleServices(view: StoreView, volume: Volume): Volume {
   if (volume.in_use) return volume;
@@ -75,6 +81,7 @@ export function withIdleServices(view: StoreView, volume: Volume): Volume {
   return refreshed(view, joined, usersOf(view, volume.name, [joined]));
 }
 
+/** A mutable working copy of all records of one volume name. */
 class Records {
   readonly all: Volume[];
   readonly #view: StoreView;
@@ -86,14 +93,14 @@ class Records {
     this.#name = name;
   }
 
-  /** A service with several tasks is not bound to its true copy, but the record remembers it. */
+  /** Unbinds a service that now has several tasks. The record remembers it in `spread_services`. */
   spread({ spec: { name } }: Service): void {
     const volume = this.#of(name);
     if (!volume) return;
     const spread_services = [...volume.spread_services, name].slice(-limits.volume_former_services_max);
     this.#put({ ...volume, services: without(volume.services, name), spread_services });
   }
-  /** Binds a service that has one task again to the copy that it had before. Returns whether there is one. */
+  /** Binds a service that has one task again to the copy that it had before. Returns whether there is such a copy. */
   rejoin(service: Service): boolean {
     const { name } = service.spec;
     const volume = this.all.find(({ spread_services }) => spread_services.includes(name));
@@ -101,7 +108,10 @@ class Records {
     return volume !== undefined;
   }
 
-  /** Binds all services with `x-shared` to one record. The other copies that they have used are left for `gather`. */
+  /**
+   * Binds all services with `x-shared` to one record. `absorbReplicaCopies` handles the other copies that they have
+   * used.
+   */
   share(users: readonly User[]): void {
     const sharers = users.filter(({ shares, service }) => shares && !isJob(service.spec));
     const [first] = sharers;
@@ -129,11 +139,12 @@ class Records {
   }
 
   /**
-   * A service that has run with the volume stays with the data that it had. Another one shares a record if its
-   * constraints allow that. If they do not, as for two databases that are tied to two nodes, it has separate data.
+   * Binds a service to a record. A service that has run with the volume stays with the data that it had. Any other
+   * service shares an existing record if its constraints allow that. If they do not, as for two databases that are
+   * pinned to two nodes, it gets separate data.
    */
   joinService({ service, tasks }: User): void {
-    // A service that was scaled down to one task has its home when the orchestrator has chosen that task.
+    // After a scale-down to one task, the service's data node is only known once the orchestrator has chosen that task.
     const slots = new Set(tasks.filter(isWanted).map(({ slot }) => slot)).size;
     if (this.#of(service.spec.name) || slots > Math.max(1, service.spec.mode.replicated?.replicas ?? 1)) return;
     const home = homeOf(tasks);
@@ -142,7 +153,10 @@ class Records {
     this.#join(volume ?? this.#create(service.spec.name, home), service);
   }
 
-  /** A job is there for the data of services, so it follows them, wherever it has run before. */
+  /**
+   * Binds a job to a record. A job exists to work on the data of services, so it follows them, wherever it has run
+   * before.
+   */
   joinJob({ service, tasks }: User, unbound: readonly User[]): void {
     const own = this.#of(service.spec.name);
     const isServed = (volume: Volume): boolean =>
@@ -160,7 +174,7 @@ class Records {
     this.#join(volume ?? this.#create(service.spec.name, homeOf(tasks)), service);
   }
 
-  /** Records the copy that a task without a binding has made on its node, or has made its own by writing to it. */
+  /** Records the copy that an unbound task has created on its node, or has taken over by writing to it. */
   noteOwnCopy(task: Task): void {
     const { node_id: nodeId } = task;
     const known = this.all.find((volume) => volume.node_id === nodeId || copyOn(volume, nodeId));
@@ -178,8 +192,9 @@ class Records {
   }
 
   /**
-   * The copies that other tasks of the service have left have writes that its true copy lacks, so they are split. One
-   * that its constraints exclude may be the data of another service, unless this one has had several tasks.
+   * Turns the records that the service's other tasks have left behind into split copies of its record, since they have
+   * writes that its true copy lacks. A copy on a node that its constraints exclude may be another service's data, so it
+   * is only absorbed if this service has had several tasks.
    */
   gather(service: Service, hadSeveral: boolean, now: string): void {
     for (const other of this.all) {
@@ -227,7 +242,7 @@ class Records {
     if (home) return fitsPlacement(home, service);
     return !volume.services.some((name) => this.#isApart(name, service));
   }
-  /** Whether both services have nodes, but none in common. */
+  /** Whether both services have eligible nodes, but none in common. */
   #isApart(name: string, service: Service): boolean {
     const other = this.#view.services.byName(name);
     if (!other) return false;
@@ -268,7 +283,7 @@ function usersOf(view: StoreView, name: string, stored: readonly Volume[]): User
     // During an update, only old tasks may still have the volume.
     const sample = volumeNamesOf(present).includes(name) ? present : all.findLast(isWanted);
     if (!sample) return [];
-    // A copy that has only the project's files is no data, so its tasks leave no trace in the records.
+    // A copy that has only the project's files can be recreated, so its tasks leave no trace in the records.
     const hasData = ({ status, node_id }: Task): boolean =>
       status.written_volumes.includes(name) || stored.some((volume) => volume.node_id === node_id);
     const isLazy = isReproducible(sample, service.spec, name);
@@ -304,7 +319,7 @@ function homeOf(tasks: readonly Task[]): string | undefined {
   return task?.node_id;
 }
 
-/** Returns the record with what its users and tasks show now. */
+/** Returns the record, updated from the current state of its services and tasks. */
 function refreshed(view: StoreView, volume: Volume, all: readonly User[]): Volume {
   const isHere = ({ node_id }: Task): boolean => node_id !== '' && node_id === volume.node_id;
   const spread_services = volume.node_id === '' ? [] : volume.spread_services;
@@ -325,7 +340,8 @@ function refreshed(view: StoreView, volume: Volume, all: readonly User[]): Volum
     const isRemote = (task: Task): boolean => task.node_id !== '' && !isHere(task);
     return isSpread(service) && !isJob(service.spec) && wanted.length > 0 && wanted.every(isRemote);
   };
-  // The copy of a replica has data from the beginning. If it has none, it was removed after the tasks that have ended.
+  // The record of an unbound task's copy is created with `has_data`. If that is false now, the copy was removed after
+  // the terminated tasks ran, so they do not count.
   const hasFilled = ({ tasks }: User): boolean =>
     tasks.some((task) => hasUsed(task, volume) && (isFollowed(volume) || !isTerminal(task.status.state)));
   return {
@@ -333,7 +349,7 @@ function refreshed(view: StoreView, volume: Volume, all: readonly User[]): Volum
     spread_services,
     bypassed: isKept && users.some(goesWithout),
     in_use,
-    // While nothing used it, somebody may have removed it in the engine.
+    // While nothing used the volume, somebody may have removed it in the engine, so the nodes are surveyed again.
     survey: in_use && !volume.in_use && volume.survey === 'done' ? 'due' : volume.survey,
     has_data: volume.has_data || users.some(hasFilled),
     copies: isWritten ? copies.map(outdated) : copies,
@@ -344,7 +360,10 @@ function refreshed(view: StoreView, volume: Volume, all: readonly User[]): Volum
   };
 }
 
-/** Earlier ones stay while there is room, since the services of a stack are removed one by one. */
+/**
+ * Returns what the volume is used for (image and mount path). Earlier purposes are kept while there is room, since the
+ * services of a stack are removed one by one.
+ */
 function purposesOf({ name, purposes }: Volume, users: readonly User[]): string[] {
   const present = users.flatMap(({ service: { spec } }) =>
     spec.task_template.container_spec.mounts.filter(({ source }) => source === name).map((one) => purposeOf(spec, one)),
@@ -352,11 +371,12 @@ function purposesOf({ name, purposes }: Volume, users: readonly User[]): string[
   return [...new Set([...present.sort(), ...purposes])].slice(0, limits.volume_former_services_max).sort();
 }
 
-/** A record goes when nothing uses it and no data is known, or when a bound service has taken over its copy. */
+/** A record is deleted when nothing uses it and no data is known, or when a bound service has taken over its copy. */
 function isWorthKeeping(view: StoreView, volume: Volume, all: readonly Volume[]): boolean {
   const { node_id, in_use, has_data, copies, backup_status } = volume;
   if (!admits(view, volume, 'change of records')) return true;
-  // The command that has tried a backup of an unknown volume reads the result here. The next survey forgets it.
+  // A command that has tried to restore an unknown volume from a backup reads the result here. The next survey deletes
+  // the record.
   if (volume.generation === 0 && volume.history.length > 0) return true;
   const isTakenOver = node_id !== '' && all.some((other) => other.node_id === node_id && isFollowed(other));
   if (!isFollowed(volume) && isTakenOver) return false;

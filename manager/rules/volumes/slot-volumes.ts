@@ -1,4 +1,7 @@
-/** What the records of volumes mean for tasks that have a node. The scheduler decides about the others. Pure. */
+/**
+ * Applies the volume records to tasks that already have a node. The scheduler handles the other tasks. A record names
+ * the node with the "true copy", the authoritative copy of a local volume. Pure.
+ */
 import { describeWorkload, findOverlaps, isConflict } from '../../../model/directories/sharing.js';
 import type { DisruptionReason } from '../../../model/disruption/order.js';
 import type { TaskError } from '../../../model/reasons.js';
@@ -17,7 +20,10 @@ import { bothWrite, hasHome, isKnown, isOnWrongCopy, needsOf } from './needs.js'
 import { awaitsVolume, leftCopy, stoppedForHold } from './waits.js';
 import { isInSync } from '../../../model/volume/standby.js';
 
-/** Returns why a volume stops the task at once. Undefined: none does. */
+/**
+ * Returns why a volume requires stopping the task at once: the task is on the wrong copy, or the volume has a hold (a
+ * pause for a move, backup or restore). Returns undefined if the task may run.
+ */
 export function whyOffVolume(task: Task, service: Service, view: StoreView): TaskError | undefined {
   if (task.node_id === '' || hasEnded(task)) return undefined;
   const wrong = needsOf(task, service, view)
@@ -30,8 +36,8 @@ export function whyOffVolume(task: Task, service: Service, view: StoreView): Tas
 }
 
 /**
- * Returns the reason of a task that stays on its node, which is down, for as long as that takes: its data is there.
- * Undefined: its volumes and folders let it go.
+ * Returns the error for a task that stays on its down node indefinitely, because its data is there. Returns undefined
+ * if its volumes and host folders allow replacing it.
  */
 export function whyWithVolume(task: Task, service: Service, view: StoreView): TaskError | undefined {
   const node = view.nodes.get(task.node_id);
@@ -43,11 +49,14 @@ export function whyWithVolume(task: Task, service: Service, view: StoreView): Ta
   return volume ? awaitsVolume(view, volume) : whyWithFolder(task, view);
 }
 
-/** Whether a record of the task's volumes is yet to be made, which will say whether the task waits for its node. */
+/** Whether one of the task's volumes has no record yet. That record will decide whether the task waits for its node. */
 export const awaitsRecord = (task: Task, service: Service, view: StoreView): boolean =>
   needsOf(task, service, view).some(({ volume, isStrict }) => isStrict && !volume);
 
-/** Whether the records decide how long a slot waits for this node, and not the history of its tasks. */
+/**
+ * Whether the volume records, rather than the history of the slot's tasks, decide how long the slot waits for this
+ * node.
+ */
 export function overrulesHistory(task: Task, nodeId: string, service: Service, view: StoreView): boolean {
   return needsOf(nextOf(task, service), service, view).some(
     ({ volume, isStrict }) => isStrict || (volume && isReplacedOn(volume, nodeId)),
@@ -55,8 +64,8 @@ export function overrulesHistory(task: Task, nodeId: string, service: Service, v
 }
 
 /**
- * Returns the volume or folder that keeps the next task of the slot from running beside `old`: both must write to the
- * same copy, or are servers on the same data directory. `x-shared` says that they can.
+ * Returns the volume or folder that keeps the slot's next task from running beside `old`: both would write to the same
+ * copy, or are servers on the same data directory. `x-shared` declares that concurrent writers are safe.
  */
 export function findSharedCopy(old: Task, service: Service, view: StoreView): DisruptionReason | undefined {
   if (old.spec.container_spec.mounts.length === 0) return undefined;
@@ -74,8 +83,8 @@ export function findSharedCopy(old: Task, service: Service, view: StoreView): Di
 }
 
 /**
- * Returns in which order slots stay when their service is scaled down, the lowest first. The task on a true copy stays,
- * even if it does not run. Where each slot has its own volume, the first slots have the oldest data.
+ * Ranks a slot for a scale-down: slots with lower ranks are kept. The task on a true copy is kept even if it does not
+ * run. Where each slot has its own volume, the first slots have the oldest data.
  */
 export function rankByData(slot: number, tasks: readonly Task[], service: Service, view: StoreView): number {
   const task = tasks.findLast(isWanted);
@@ -91,7 +100,10 @@ export function rankByData(slot: number, tasks: readonly Task[], service: Servic
   return records.some((volume) => (isOwn ? volume.has_data && isKept(volume) : hasData(volume))) ? slot : Infinity;
 }
 
-/** Whether a volume of the task, or of its pod, is being moved or can switch over, which takes the task along. */
+/**
+ * Whether a volume of the task or its pod is being moved, or has a standby in sync to switch over to. The task then
+ * moves with the volume.
+ */
 export const movesWithVolume = (task: Task, view: StoreView): boolean =>
   [task, ...peerTasksOf(task, view)]
     .flatMap((each) => volumesUsedBy(each, view))

@@ -1,4 +1,7 @@
-/** Whether a task's successor starts first: the facts from the store that model/disruption/order.ts decides by. Pure. */
+/**
+ * Decides whether a task's replacement starts before the task stops (start-first). Gathers from the store what
+ * model/disruption/order.ts needs for that. Pure.
+ */
 import {
   decideOrder,
   type DisruptionReason,
@@ -15,7 +18,7 @@ import { isInPod } from '../tasks/pods.js';
 import { isAlive } from '../tasks/task.js';
 import { findSharedCopy } from './slot-volumes.js';
 
-/** `service` has the specification of the successor of `old`. */
+/** `service` has the specification of the replacement of `old`. */
 export function gatherOrderFacts(old: Task, service: Service, view: StoreView, action: ReplacingAction): OrderFacts {
   const isUnready = action === 'move' && runsUnready(old);
   return {
@@ -25,20 +28,20 @@ export function gatherOrderFacts(old: Task, service: Service, view: StoreView, a
   };
 }
 
-/** Returns why `old` must end before the next task of its slot starts, whatever order the service asks for. */
+/** Returns why `old` must terminate before the next task of its slot starts, whatever order the service asks for. */
 export const findExclusion = (old: Task, service: Service, view: StoreView): DisruptionReason | undefined =>
   isInPod(service, view) ? { code: 'pod' } : findSharedCopy(old, service, view);
 
 export const movesStartFirst = (old: Task, service: Service, view: StoreView): boolean =>
   decideOrder(service.spec, 'move', gatherOrderFacts(old, service, view, 'move')).isStartFirst;
 
-/** Whether the successor of `old` in an update or a rollback runs beside it for a short time. */
+/** Whether the replacement of `old` in an update or a rollback briefly runs beside it. */
 export function updatesStartFirst(old: Task, service: Service, view: StoreView): boolean {
   const action = isRollingBack(service) ? 'rollback' : 'update';
   return decideOrder(service.spec, action, gatherOrderFacts(old, service, view, action)).isStartFirst;
 }
 
-/** The same for all old tasks of a slot. */
+/** Whether the slot has live tasks, and their replacement would briefly run beside all of them. */
 export function startsBesideOld(tasks: readonly Task[], service: Service, view: StoreView): boolean {
   const old = tasks.filter((task) => isWanted(task) && isAlive(task, view));
   return old.length > 0 && old.every((task) => updatesStartFirst(task, service, view));

@@ -1,4 +1,7 @@
-/** What a task's status says while it waits for a volume, with the commands that end the wait. Pure. */
+/**
+ * Builds the errors of tasks that wait for a local volume, with the commands that end the wait. The "true copy" is the
+ * volume's authoritative copy, and a "hold" stops its tasks for a move, backup or restore. Pure.
+ */
 import { capital } from '../../../lib/human.js';
 import { limits } from '../../../lib/limits.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
@@ -36,20 +39,23 @@ export const leftCopy = ({ name }: Pick<Volume, 'name'>): TaskError => ({
 export const whereIs = (view: StoreView, { name, node_id }: Volume): string =>
   `volume ${name} is on node ${shownNode(view, node_id)}`;
 
-/** Returns why `swarm volume move` would be refused now. `nodeId`: where to; by default, to any node. */
+/** Returns why `swarm volume move` would be refused now. `nodeId` is the destination, by default any node. */
 export type MoveCheck = (volume: Volume, nodeId?: string) => string | undefined;
 
-/** For a task whose data is on a node that is not ready, or was removed. */
+/** Creates the error for a task whose data is on a node that is not ready, or was removed. */
 export function awaitsVolume(view: StoreView, volume: Volume): TaskError {
   const node = view.nodes.get(volume.node_id);
   const isClosed = node !== undefined && node.spec.availability !== 'active';
   const back = isClosed ? `bring the node back and ${describeActivation(view, volume)}` : 'bring the node back';
-  // The ways that lose no data come first.
+  // Remedies that lose no data come first.
   const ways = [...(node && !node.status.has_left ? [back] : []), ...waysWithout(volume, view)];
   return describeWait(view, volume, [], `${restoreNote(view, volume, node)}To end the wait, ${ways.join(', or ')}`);
 }
 
-/** For a task whose data is on a node that is ready, and does not take it. `refusals`: why, if that node is active. */
+/**
+ * Creates the error for a task whose data is on a node that is ready, but cannot run the task. `rejections` say why, if
+ * that node is active.
+ */
 export function awaitsVolumeNode(
   view: StoreView,
   volume: Volume,
@@ -77,7 +83,7 @@ function describeWait(view: StoreView, volume: Volume, refusals: readonly string
 const describeActivation = (view: StoreView, { node_id }: Volume): string =>
   `use "swarm node update --availability active ${shellQuote(shownNode(view, node_id))}"`;
 
-/** Says what `x-on-loss: restore` does, or why it does nothing. */
+/** Describes what `x-on-loss: restore` will do, or why it does nothing. */
 function restoreNote(view: StoreView, volume: Volume, node: Node | undefined): string {
   const {
     policy,
@@ -90,7 +96,7 @@ function restoreNote(view: StoreView, volume: Volume, node: Node | undefined): s
   return `Its last backup is restored after ${limits.restore_after_loss_ms / 60_000} minutes without ${what}. `;
 }
 
-/** Completes a sentence about a node that does not take a task. */
+/** Describes why a node does not accept a task, as the end of a sentence such as "node a, which is down". */
 export function troubleOf(node: Node | undefined, refusals: readonly string[]): string {
   if (!node) return 'was removed';
   if (node.status.has_left) return 'has left the swarm';
@@ -99,14 +105,14 @@ export function troubleOf(node: Node | undefined, refusals: readonly string[]): 
   return `cannot take the task (${refusals.join('; ')})`;
 }
 
-/** Returns why no node may get the task, while it is not certain where its data is. */
+/** Returns the error that keeps the task off all nodes while the location of its data is uncertain. */
 export function awaitsCertainty(view: StoreView, volume: Volume, isStrict: boolean): TaskError | undefined {
   const doubt = doubtsOf(volume, view).find(({ kind }) => kind === 'unanswered' || (kind === 'missing' && isStrict));
   if (!doubt || isRelocating(volume)) return undefined;
   return { err: `${doubt.text}. ${doubt.advice}`, reason_code: 'awaits_volume' };
 }
 
-/** For a task that needs two volumes on different nodes. */
+/** Creates the error for a task that needs two volumes that are on different nodes. */
 export function awaitsReunion(view: StoreView, one: Volume, other: Volume, checkMove: MoveCheck): TaskError {
   const refusal = checkMove(other, one.node_id);
   const [moved, kept] = refusal === undefined ? [other, one] : [one, other];
@@ -118,7 +124,10 @@ export function awaitsReunion(view: StoreView, one: Volume, other: Volume, check
   return { err: `${whereIs(view, one)}, but ${whereIs(view, other)}. ${way}`, reason_code: 'awaits_volume' };
 }
 
-/** For a task that fits only on nodes with a copy that it must not use. `nodeId`: one of them. */
+/**
+ * Creates the error for a task that only fits on nodes with a copy that it must not use. `nodeId` is one of those
+ * nodes.
+ */
 export function awaitsFreeNode(view: StoreView, volume: Volume, nodeId: string): TaskError {
   const node = shownNode(view, nodeId);
   const use = `swarm volume use ${shellQuote(refOf(view, volume))} ${shellQuote(node)}`;

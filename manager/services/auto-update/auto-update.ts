@@ -1,11 +1,11 @@
 /**
- * The auto-updater: updates services when their tags refer to newer images, at the times that the services define.
+ * The auto-updater: checks on each service's schedule whether its tag refers to a newer image, and updates the service.
  *
- * - Owns: `auto_update_status` of services.
+ * - Owns: `auto_update_status` of services. Its `settled` is the time up to which scheduled checks are done.
  * - Watches: services with `auto_update`, and the ends of their updates.
- * - Writes: the image of these services and its platforms, as `service update --image` does.
- * - Never: begins an update while another one is in progress, unless that one takes very long; returns to an image that
- *   was rolled back; updates a stopped service.
+ * - Writes: the image and platforms of these services, as `service update --image` does.
+ * - Never: begins an update while another automatic update is in progress, unless that takes very long; returns to an
+ *   image that was rolled back; updates a stopped service.
  */
 import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { cut } from '../../../lib/cut.js';
@@ -30,8 +30,8 @@ import type { Watches } from '../../store/watches.js';
 import { TagChecks, type Tag, type TagCheck, type TagCheckOptions } from './tag-checks.js';
 
 /**
- * An update that finds no node with enough room may never end. After this time, the next service can still begin within
- * its hour.
+ * How long one automatic update may block the others, since an update that finds no node with enough resources may
+ * never end. After this time, the next service can still begin within an hour of its scheduled time.
  */
 const HOLDS_UP_MAX: Millis = 2_700_000;
 const TOO_LATE =
@@ -80,19 +80,19 @@ export class AutoUpdater extends KeyedLoop<LoopOptions & TagCheckOptions> {
     if (due === undefined) return this.#write(service, { problem: TOO_LATE }, now);
     // Other updates were in progress when the retry was due.
     if (isTooLate(due, now)) return this.#write(service, { problem }, due);
-    // Or earlier, when the end of that update enqueues all services.
+    // The end of the blocking update enqueues all services, so the check may run sooner.
     if ([...store.view.services.values()].some((other) => holdsUp(other, now)))
       return this.enqueueAfter(id, LOOK_AGAIN);
     await this.#update(service, due, scheduled.lookAgain === undefined ? due : retry);
   }
 
-  /** `since`: the time from which another service's answer from the registry will do. */
+  /** A registry's response that was cached for another service is reused if it is from `freshSince` or later. */
   async #update(service: Service, due: Millis, since: Millis): Promise<void> {
     const { name, auto_update: schedule, task_template: task } = service.spec;
     const tag = tagOf(service);
     const present = digestOf(task.container_spec.image);
     const known = [present, digestOf(service.auto_update_status?.image ?? '')];
-    // A registry may take a minute. A manager that stops does not wait for it.
+    // A registry may take a minute to respond. A stopping manager does not wait for that.
     const found = await this.jobs.run((signal) => unlessAborted(this.#checks.check(tag, since, known, signal), signal));
     switch (found.kind) {
       case 'known':
@@ -117,8 +117,8 @@ export class AutoUpdater extends KeyedLoop<LoopOptions & TagCheckOptions> {
   }
 
   /**
-   * Marks the times up to `settled` as done, and sets the newer image in the same change. If a user has changed the
-   * service meanwhile, it writes nothing.
+   * Marks the scheduled checks up to `settled` as done, and sets the newer image in the same write. Writes nothing if a
+   * user has changed the service meanwhile.
    */
   async #write(
     { id, version }: Service,
@@ -129,7 +129,7 @@ export class AutoUpdater extends KeyedLoop<LoopOptions & TagCheckOptions> {
     const { store, clock } = this.options;
     await store.update((view) => {
       const stored = view.services.get(id);
-      if (stored?.version.index !== version.index) return []; // the user's change has marked the service
+      if (stored?.version.index !== version.index) return []; // the user's change has enqueued the service again
       const { auto_update: schedule } = stored.spec;
       const { image = '' } = stored.auto_update_status ?? {};
       const auto_update_status = { schedule, settled: rfc3339(settled), image, problem: '', retry_at: '', ...status };
@@ -161,7 +161,7 @@ function withImage(spec: ServiceSpec, { image, platforms }: Newer): ServiceSpec 
 const isAutoUpdating = (service: Service): boolean =>
   service.spec.auto_update !== '' && isUpdating(service) && !service.stopped;
 
-/** Whether other services wait for this one's update. */
+/** Whether other services must wait for the automatic update of this service. */
 function holdsUp(service: Service, now: Millis): boolean {
   const since = parseTime(service.update_status?.started_at ?? '');
   return isAutoUpdating(service) && waitsUntil(since, HOLDS_UP_MAX, now) > now;

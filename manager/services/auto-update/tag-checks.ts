@@ -1,8 +1,9 @@
 /**
- * Finds out which images tags refer to, with as few requests as possible: registries limit them. Services with the same
- * tag and login share an answer, and a registry that has had too many requests is left alone for a while.
+ * Resolves image tags to digests with as few requests as possible, since registries have rate limits. Services with the
+ * same tag and login share a cached result, and a registry that reports a rate limit is retried with exponential
+ * backoff.
  *
- * It keeps this in memory, so a new leader may ask once more.
+ * The cache is in memory, so a new leader may repeat a request.
  */
 import type { Clock, Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -15,22 +16,22 @@ import { isTooLate } from '../../rules/tasks/due-times.js';
 import { askRegistry, type Registry } from '../images/digests.js';
 
 export interface Tag {
-  /** Without a digest. */
+  /** The image reference, without a digest. */
   image: string;
-  /** "": none. */
+  /** The credentials for the registry, or "" if there are none. */
   login: string;
 }
 
 export interface TagCheckOptions {
   registry: Registry;
-  /** Returns the tag's digest if that is possible without counting as a pull. */
+  /** Returns the tag's digest, if the registry can tell it without counting the request as a pull. */
   peekDigest: (tag: Tag, signal: AbortSignal) => Promise<string | undefined>;
   clock: Clock;
   log: Log;
 }
 
 export type TagCheck =
-  /** The tag has one of the digests that the caller knows. */
+  /** The tag has one of the digests that the caller already knows. */
   | { kind: 'known'; digest: string }
   | { kind: 'new'; image: string; platforms: Platform[] }
   | { kind: 'rate-limited'; reason: string; until: Millis }
@@ -39,8 +40,9 @@ export type TagCheck =
 
 interface Answer {
   at: Millis;
+  /** The result of `peekDigest`. */
   peeked: string | undefined;
-  /** The engine's answer, once a service has needed it. */
+  /** The result of resolving the tag through the engine, which is done only when a service needs it. */
   resolved?: Exclude<TagCheck, { kind: 'known' }>;
 }
 
@@ -52,16 +54,16 @@ interface Pause {
 
 export class TagChecks {
   readonly #options: TagCheckOptions;
-  /** By tag and login. */
+  /** Keyed by tag and login. */
   readonly #answers = new Map<string, Answer>();
-  /** By registry and login, which is how registries count. */
+  /** Keyed by registry and login, which is how registries count requests. */
   readonly #pauses = new Map<string, Pause>();
 
   constructor(options: TagCheckOptions) {
     this.#options = options;
   }
 
-  /** `since`: an answer from this time or later will do. `known`: digests whose platforms the caller does not need. */
+  /** Reuses a cached result from `freshSince` or later. For `knownDigests`, the caller does not need the platforms. */
   async check(tag: Tag, since: Millis, known: readonly string[], signal: AbortSignal): Promise<TagCheck> {
     const now = this.#options.clock.now();
     this.#forget(now);
@@ -99,7 +101,7 @@ export class TagChecks {
     return rateLimited(pause);
   }
 
-  /** Drops what is too old to matter, and what seems to be from the future because the clock was set back. */
+  /** Drops expired entries, and entries that seem to be from the future because the clock was set back. */
   #forget(now: Millis): void {
     for (const [key, { at }] of this.#answers) if (at > now || isTooLate(at, now)) this.#answers.delete(key);
     for (const [key, { until, length }] of this.#pauses)

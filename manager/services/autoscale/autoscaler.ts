@@ -1,10 +1,10 @@
 /**
- * The autoscaler: chooses the number of a service's replicas by its tasks' processor usage.
+ * The autoscaler: sets the number of a service's replicas by the CPU usage of its tasks.
  *
- * - Owns: the number of replicas of services with `autoscale`, including the one in the specification that a rollback
- *   restores, and `autoscale_status`. It keeps the measurements of the last minutes in memory. So a new leader measures
- *   again, and removes no task before it has measured for that long.
- * - Watches: services with `autoscale`, and the processor use of their tasks.
+ * - Owns: the number of replicas of services with `autoscale` (also in the specification that a rollback restores), and
+ *   `autoscale_status`. Recent measurements are only in memory, so a new leader removes no task until it has measured
+ *   for a full stabilization window.
+ * - Watches: services with `autoscale`, and the CPU usage of their tasks.
  * - Never: changes a service that is stopped or scaled to 0.
  */
 import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
@@ -26,25 +26,31 @@ import type { Processors } from './cpu-use.js';
 import { Recent, replicasFor, type Load } from './decide.js';
 
 const LOOK_EVERY: Millis = 15_000;
-/** Engines that have not answered within this time are omitted, so that the others' results are not delayed. */
+/** Engines that have not responded within this time are omitted, so that they do not delay the other results. */
 const ANSWER_WITHIN: Millis = 5_000;
-/** Many programs use a whole processor in their first 30 s, and the latest sample may reach back two periods. */
+/**
+ * New tasks are not measured for this long: many programs use a whole CPU in their first 30 s, and the latest sample
+ * may cover the last two sampling periods.
+ */
 const START: Millis = 30_000 + 2 * SAMPLE_EVERY;
-/** The reference for a task without a limit: one processor. */
+/** A task without a CPU limit is measured against one CPU. */
 const PROCESSOR = 1e9;
 
-/** Shorter gaps may come from the restart of a node or an engine. */
+/**
+ * Missing measurements are reported only after this many in a row. Shorter gaps may come from the restart of a node or
+ * an engine.
+ */
 const SILENT_LOOKS_MOST = 8;
 const NOT_MEASURED = 'no node reports the CPU usage of the tasks, so their number is unchanged';
 
 /**
- * Key for the measurement of all services together, which contacts each node only once. The other keys are ids of
- * services.
+ * The queue key for measuring all services together, which contacts each node only once. The other keys are service
+ * ids.
  */
 const LOOK = '';
 
 export interface AutoscalerOptions extends LoopOptions {
-  /** Omits tasks that cannot be measured before `signal` is aborted. */
+  /** Returns the CPU usage of the tasks. Omits tasks that cannot be measured before `signal` is aborted. */
   cpuUse: (tasks: readonly Task[], signal: AbortSignal) => Promise<Processors>;
 }
 
@@ -52,9 +58,9 @@ export class Autoscaler extends KeyedLoop<AutoscalerOptions> {
   readonly name = 'autoscaler';
   readonly #recent = new Map<string, Recent>();
   #lookedAt = -Infinity;
-  /** How many measurements in a row have covered no task of a service, although some ran. */
+  /** For each service, how many measurements in a row have covered none of its running tasks. */
   readonly #silent = new Map<string, number>();
-  /** The load from the last measurement, until the service has been scaled by it. */
+  /** Each service's load from the last measurement, until `reconcile` has used it. */
   readonly #loads = new Map<string, Load>();
 
   override async stop(): Promise<void> {
@@ -98,7 +104,7 @@ export class Autoscaler extends KeyedLoop<AutoscalerOptions> {
     const recent = this.#recent.get(id) ?? new Recent();
     this.#recent.set(id, recent);
     const wanted = recent.settle(replicasFor(load, replicas, autoscale), replicas, this.options.clock.monotonic());
-    // 0 means that the limits were the reason.
+    // Report at least 1%, since a `cpu_percent` of 0 means that the replica limits caused the scaling.
     if (wanted !== replicas) await this.#scale(service, wanted, Math.max(1, Math.round(load.used / load.measured)));
   }
 
@@ -110,7 +116,7 @@ export class Autoscaler extends KeyedLoop<AutoscalerOptions> {
     const services = [...store.view.services.values()].filter(
       (service) => service.spec.autoscale && replicasOf(service) > 0,
     );
-    if (services.length === 0) return; // the next such service marks this key
+    if (services.length === 0) return; // the next autoscaled service enqueues this key
     this.#lookedAt = now;
     this.enqueueAfter(LOOK, LOOK_EVERY);
     const measured = services.map(({ id }) =>
@@ -164,7 +170,7 @@ const replicasOf = (service: Service): number => wantedReplicas(service) ?? 0;
 
 function isMeasured(task: Task, view: StoreView, now: Millis): boolean {
   if (!isWanted(task) || !runsReady(task) || isLost(task, view)) return false;
-  if (getsNoTraffic(task, view)) return false; // it is idle, whatever the load is
+  if (getsNoTraffic(task, view)) return false; // such a task is idle, whatever the load is
   return task.running_since !== '' && waitsUntil(parseTime(task.running_since), START, now) <= now;
 }
 

@@ -1,4 +1,7 @@
-/** The processor use of tasks, from their nodes' samples. For an agent that sends none, it asks the node's engine. */
+/**
+ * Reads the CPU usage of tasks from the samples that their nodes send. For an older agent that sends no samples, it
+ * queries the node's engine.
+ */
 import { ONE_SHOT, totalsOf, type StatsAnswer } from '../../../engine/stats.js';
 import type { Clock } from '../../../lib/clock.js';
 import { messageOf } from '../../../lib/errors.js';
@@ -15,7 +18,7 @@ import type { StoreView } from '../../store/types.js';
 /** Agents of this feature level and above send samples. */
 const SAMPLES_LEVEL = 3;
 
-/** How many processors each task keeps busy, by the task's id. */
+/** How many CPUs each task keeps busy, by task id. */
 export type Processors = ReadonlyMap<string, number>;
 
 interface Options {
@@ -28,14 +31,14 @@ interface Options {
 
 export class CpuUse {
   readonly #options: Options;
-  /** The engines' answers to the last call, by task. */
+  /** The engines' counters from the previous call, by task id. */
   #before = new Map<string, Counted>();
 
   constructor(options: Options) {
     this.#options = options;
   }
 
-  /** Omits tasks that are not measured yet, and those whose engine does not answer before `signal` is aborted. */
+  /** Omits tasks that have no measurement yet, and tasks whose engine does not respond before `signal` is aborted. */
   async of(tasks: readonly Task[], signal: AbortSignal): Promise<Processors> {
     const { recent, view } = this.#options;
     const answers = new Map<string, Counted>();
@@ -55,7 +58,7 @@ export class CpuUse {
     return processors;
   }
 
-  /** Asks for all containers at once, since an engine may take a second for each. */
+  /** Queries all containers in parallel, since an engine may take a second for each. */
   async #ask(
     nodeId: string,
     tasks: readonly Task[],
@@ -64,7 +67,7 @@ export class CpuUse {
   ): Promise<void> {
     const { dial, clock, log } = this.#options;
     const { engine, close } = nodeEngine(() => dial(nodeId, signal));
-    // An engine that hangs may accept the request, but never answer.
+    // A hung engine may accept the request, but never respond.
     signal.addEventListener('abort', close, { once: true });
     const ask = async ({ id, status }: Task): Promise<void> => {
       const path = `/containers/${status.container_status?.container_id ?? ''}/stats`;

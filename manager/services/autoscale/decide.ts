@@ -1,4 +1,4 @@
-/** Computes the number of replicas for a load. Pure. */
+/** Computes the number of replicas for a CPU load, by the rules of Kubernetes' HorizontalPodAutoscaler. Pure. */
 import type { Millis } from '../../../lib/clock.js';
 import { withinBounds } from '../../../model/service/replica-limits.js';
 import type { Autoscale } from '../../../proto/gen/swarm/v1/Autoscale.js';
@@ -6,23 +6,24 @@ import type { Autoscale } from '../../../proto/gen/swarm/v1/Autoscale.js';
 export interface Load {
   /** Sum of the measured tasks' usage, each in percent of its limit. */
   used: number;
-  /** Number of measured tasks. The others have just started, or their node does not answer. */
+  /** The number of measured tasks. The other tasks have just started, or their node does not respond. */
   measured: number;
 }
 
-/** Smaller differences are normal variations, and each change of the scale has a cost too. */
+/**
+ * A load within this fraction of the target changes nothing: small differences are normal, and scaling has a cost too.
+ */
 const TOLERANCE = 0.1;
 /** Limits growth in one step, since one measurement may show a short peak. */
 const GROWTH = 2;
 /**
- * For this long, fewer replicas must have been enough before tasks are removed. Load often returns, and starting a task
- * takes longer than stopping one.
+ * A service scales down only after fewer replicas have been enough for this long. Load often returns, and starting a
+ * task takes longer than stopping one.
  */
 export const QUIET: Millis = 300_000;
 
 /**
- * Unmeasured tasks count as idle if the service may have to grow, and as busy if it may shrink, so that a guess never
- * causes a change.
+ * Unmeasured tasks count as idle when scaling up, and as busy when scaling down, so that a guess never causes a change.
  */
 export function replicasFor({ used, measured }: Load, replicas: number, autoscale: Autoscale): number {
   const { cpu_percent: target } = autoscale;
@@ -34,16 +35,16 @@ export function replicasFor({ used, measured }: Load, replicas: number, autoscal
   return replicas;
 }
 
-/** The numbers of replicas that one service's load recently needed. */
+/** Delays scaling down, by remembering how many replicas one service's load has recently needed. */
 export class Recent {
   #looks: { at: Millis; replicas: number }[] = [];
-  /** The result of the last measurement. */
+  /** The number that `stabilize` last returned. */
   #chosen: number | undefined;
 
   /**
-   * Records the number that the load needs at this time, and returns the number to use. Growth applies at once. The
-   * number falls only after fewer replicas were enough for QUIET. A number that this object has not chosen, but a user
-   * or an earlier leader, counts as needed.
+   * Records the number of replicas that the load needs now, and returns the number to use. Scaling up applies at once.
+   * The number falls only after fewer replicas have been enough for STABILIZATION_WINDOW. A number that a user or an
+   * earlier leader has chosen counts as needed.
    */
   settle(wanted: number, present: number, now: Millis): number {
     const replicas = present === this.#chosen ? wanted : Math.max(wanted, present);

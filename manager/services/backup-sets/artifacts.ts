@@ -1,4 +1,8 @@
-/** Moves the project files and images of a set between its tar file and the stores of this manager. */
+/**
+ * Copies the artifacts of a backup set (the backup of a whole stack) between the set's tar file and this manager's
+ * disk. Artifacts are filesets (the project files that a deploy has uploaded), and the layers of images that come from
+ * no registry.
+ */
 import type { TarEntry } from '../../../engine/archives/tar-entries.js';
 import type { AddFile } from '../../../engine/archives/write-tar.js';
 import { buildFor, hostOf } from '../../../engine/images/answers.js';
@@ -20,7 +24,7 @@ import type { StackRun } from './stack-run.js';
 
 type Images = SetManifest['images'];
 
-/** Both return their findings by the names of their files. */
+/** Returns the services' filesets, keyed by their paths in the tar file. */
 const filesetsIn = (services: readonly Service[]): Map<string, FilesetRef> =>
   new Map(
     services
@@ -28,6 +32,7 @@ const filesetsIn = (services: readonly Service[]): Map<string, FilesetRef> =>
       .map((one) => [`project/${one.digest}`, one]),
   );
 
+/** Returns the images' layers, keyed by their paths in the tar file. */
 const layersOf = (images: Images): Map<string, { stack: string; id: string }> =>
   new Map(
     images.flatMap(({ name, config }) =>
@@ -38,11 +43,12 @@ const layersOf = (images: Images): Map<string, { stack: string; id: string }> =>
     ),
   );
 
+/** Returns the images that the services do not pull from a registry (`--pull never`). */
 export const unpulledImagesOf = (services: readonly Service[]): string[] => [
   ...new Set(services.flatMap(({ spec }) => unpulledImage(spec)).map(withTag)),
 ];
 
-/** An image can be built again, unlike the data. So one that this manager cannot read costs only a warning. */
+/** Unlike data, an image can be built again. So an image that this manager cannot read causes only a warning. */
 export async function findImages(
   { options: { cache, nodeId }, signal }: StackRun,
   services: readonly Service[],
@@ -87,7 +93,7 @@ export async function packArtifacts(
   }
 }
 
-/** Only the manifest is authentic. The stores take a file only if it has the digest that the manifest names. */
+/** Only the manifest is authenticated. So a file is stored only if it has the digest that the manifest names. */
 export async function unpackArtifacts(
   run: StackRun,
   manifest: SetManifest,
@@ -107,13 +113,19 @@ export async function unpackArtifacts(
   await filesets.replicate(all);
 }
 
-/** Unlike the name of a build, that of a pushed image may stand for a newer one by now, which services run. */
+/**
+ * Returns the images that a restore must not overwrite. Unlike the name of a built image, the name of a pushed image
+ * may by now refer to a newer image that services run.
+ */
 export const imagesThatStay = (view: StoreView, images: Images): string[] =>
   unpulledImagesOf([...view.services.values()]).filter(
     (name) => builtStackOf(name) === undefined && images.some((image) => image.name === name),
   );
 
-/** Gives the images to the managers and to these nodes. The distributor serves the others. Returns warnings. */
+/**
+ * Loads the images on the managers and on the given nodes. The image distributor copies them to other nodes later.
+ * Returns warnings.
+ */
 export async function loadImages(
   { options: { cache }, view, signal }: StackRun,
   images: Images,

@@ -1,4 +1,8 @@
-/** The procedure that makes a backup set. Its snapshot is written last, so only a complete set exists. */
+/**
+ * Creates a backup set, which is the backup of a whole stack as of one moment. The stored operation goes through the
+ * phases `preparing`, `copying` (the volumes are backed up) and `storing` (the set's own snapshot is written). That
+ * snapshot comes last, so an incomplete set is never listed.
+ */
 import { textFile, writeTar } from '../../../engine/archives/write-tar.js';
 import { must } from '../../../lib/assert.js';
 import { parseTime, rfc3339 } from '../../../lib/clock.js';
@@ -70,7 +74,8 @@ async function requestVolumes(run: StackRun): Promise<void> {
     ancestors: record.ancestors,
     fork_times: record.fork_times,
   });
-  // The target is asked, since a store from a backup of the managers does not know the latest sets.
+  // List the sets in the target, since a store that was restored from a backup of the managers does not know the latest
+  // sets.
   const kept = await setsIn(run.caller, repositoryOf(view, set)).catch((error: unknown) => {
     if (hasCode(error, 'REPOSITORY_MISSING') && isNew(record.status, repositoryOf(view, set))) return [];
     throw error;
@@ -98,7 +103,7 @@ async function requestVolumes(run: StackRun): Promise<void> {
         volumes: members.map((volume) => volume.id),
       };
       const volumes = members.map((volume) => memberOf(view, volume));
-      // The result of an earlier attempt would end this one.
+      // The result of an earlier attempt has the same id, and would end this attempt.
       const anew = (volume: Volume): Volume => ({
         ...volume,
         history: volume.history.filter((past) => past.id !== id),
@@ -111,13 +116,13 @@ async function requestVolumes(run: StackRun): Promise<void> {
   }
 }
 
-/** Says why the backups of the volumes make no whole set. Undefined: they do. */
+/** Returns why the volumes' backups do not form a consistent set, or undefined if they do. */
 function whyInconsistent(run: StackRun, [result]: readonly VolumeOperation[]): string | undefined {
   const { view, stack } = run;
   const { volumes } = run.operation;
   const added = volumesOf(view, stack).find((volume) => !volumes.some(({ id }) => id === volume.id));
   if (added) return `the volume ${added.name} has got its first data meanwhile`;
-  // A dump has the data of its start.
+  // A dump contains the data from the time when it started.
   const hasDump = volumes.some(({ policy }) => policy.backup?.method === 'dump');
   return result && whyCodeDiffers(view, stack, hasDump ? result.requested_at : result.moment);
 }
@@ -177,7 +182,7 @@ async function store(run: StackRun, progress: ImageProgress): Promise<void> {
       source: { kind: 'set' } as const,
     };
     const { snapshot } = await callNode(nodeId, 'backup-store', request, { signal, upload: archive() });
-    // This write fails if another manager leads. Then nothing is confirmed.
+    // This write fails if another manager has become the leader, so a former leader never confirms a snapshot.
     await run.advance(() => ({ record: { status: withRepository(run.record.status, repository) } }));
     return callNode(
       nodeId,
@@ -198,7 +203,7 @@ async function store(run: StackRun, progress: ImageProgress): Promise<void> {
   }));
 }
 
-/** For users who restore with restic alone. */
+/** The list is for users who restore with restic alone. */
 const listOfVolumes = ({ volumes }: SetManifest): string =>
   volumes
     .map(

@@ -1,4 +1,7 @@
-/** Asks the nodes for the bind mounts of a set, so that no running stack is replaced by one that cannot start. */
+/**
+ * Checks on the nodes that the sources of a backup set's bind mounts exist, so that a restore does not replace a
+ * running stack by one that cannot start.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { someOf } from '../../../lib/some-of.js';
 import { bindsOf, isUsersPath } from '../../../model/host-paths/binds.js';
@@ -8,7 +11,10 @@ import type { Service } from '../../../proto/types.js';
 import { isUp } from '../../data/backups/nodes.js';
 import { findHostPaths } from '../../data/host-paths/find.js';
 
-/** Throws STACK_RESTORE_IMPOSSIBLE. If a node that is up cannot tell, the tasks may try. */
+/**
+ * Throws STACK_RESTORE_IMPOSSIBLE if a source is missing. If a node that is up has not answered, the restore is
+ * allowed.
+ */
 export async function checkBindSources(
   options: Parameters<typeof findHostPaths>[0],
   { stack, services }: { stack: string; services: readonly Service[] },

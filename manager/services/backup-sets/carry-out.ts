@@ -1,4 +1,4 @@
-/** Takes the operation of a stack from its stored phase to its end. */
+/** Runs a stack's operation (a backup, a restore or a restore test) from its stored phase to its end. */
 import { messageOf, SwarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { preemptedBy } from '../../../model/volume/arbiter.js';
@@ -9,7 +9,7 @@ import { removeCopy } from './remove-copy.js';
 import { restore } from './restore.js';
 import { StackRun, type SetOptions, type StackAssignment } from './stack-run.js';
 
-/** If a write fails, the operation stays in its phase, and the loop or the next leader calls this again. */
+/** If a write fails, the operation stays in its phase, and the loop or the next leader calls this function again. */
 export async function carryOut(options: SetOptions, assignment: StackAssignment): Promise<void> {
   const { store, log } = options;
   const run = new StackRun(options, assignment);
@@ -40,6 +40,7 @@ export async function carryOut(options: SetOptions, assignment: StackAssignment)
 const AFTER_RECOVERY =
   'The restore may have got further than the managers know: check the data, and start the stack or restore again';
 
+/** Runs the backup or restore, and returns its result. Throws only if it was interrupted and can be resumed. */
 async function verdictOf(run: StackRun): Promise<OperationResult> {
   const { kind, cancelled, requested_at } = run.operation;
   if (cancelled && (run.view.cluster()?.recovered_at ?? '') >= requested_at) {
@@ -57,7 +58,7 @@ async function verdictOf(run: StackRun): Promise<OperationResult> {
   }
 }
 
-/** Says what a restore leaves behind that ends early. */
+/** Describes the state in which a failed or cancelled restore leaves the stack. */
 function aftermathOf({ stack, operation: { kind, phase, message } }: StackRun): string {
   if (kind !== 'restore') return '';
   if (phase === 'starting') return `. See "swarm stack ps ${shellQuote(stack)}". The data was ${message}`;

@@ -1,4 +1,7 @@
-/** Finds the sets in the targets, by the tags of their snapshots. */
+/**
+ * Lists backup sets (backups of whole stacks). The cluster does not store them: each set is a restic snapshot in a
+ * backup target, and the snapshot's tags describe the set.
+ */
 import { parseTime } from '../../../lib/clock.js';
 import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -60,7 +63,7 @@ export async function setsIn({ callNode, nodeId, signal }: Caller, repository: R
   });
 }
 
-/** A repository that cannot be read does not hide the others. */
+/** A repository that cannot be read causes a warning, and does not hide the sets in other repositories. */
 export async function listSets(
   view: StoreView,
   caller: Caller,
@@ -76,18 +79,21 @@ export async function listSets(
   const found = await mapConcurrently(repositories, limits.backup_lists_max, (repository) =>
     setsIn(caller, repository).catch((error: unknown) => {
       signal.throwIfAborted();
-      // The index still names the folder of an old cluster that a user has deleted.
+      // The target's index may still list the folder of an old cluster that a user has deleted.
       if (!hasCode(error, 'REPOSITORY_MISSING'))
         warnings.push(`cannot read the backup sets of the cluster ${repository.clusterId}: ${messageOf(error)}`);
       return [];
     }),
   );
-  // A new leader may have stored a set a second time.
+  // Remove duplicates: a new leader may have stored a set a second time.
   const sets = new Map(found.flat().map((set) => [`${set.cluster_id} ${set.id}`, set]));
   return { sets: [...sets.values()].sort((a, b) => parseTime(a.time) - parseTime(b.time)), warnings };
 }
 
-/** Throws NOT_FOUND, MISSING_FIELD. */
+/**
+ * Returns the targets to search: the requested one, that of the stack's policy, or else all that may have sets. Throws
+ * NOT_FOUND, MISSING_FIELD.
+ */
 export function targetsFor(view: StoreView, { stack, target }: ListBackupSetsRequest): BackupTarget[] {
   const named = target || stackPolicyOf(view.services.byStack(stack))?.target;
   if (named) return [resolveBackupTarget(view, named)];

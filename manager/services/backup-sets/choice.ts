@@ -1,4 +1,8 @@
-/** Which set a restore means. Pure. */
+/**
+ * Chooses the backup set that a restore request refers to. A target can have sets of one stack from several clusters,
+ * for example after a move to a new cluster, or after a drill (a trial restore in another cluster). A set is suspect if
+ * its data had shrunk or was replaced. Pure.
+ */
 import { parseTime } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { bytesSize } from '../../../lib/human.js';
@@ -9,7 +13,7 @@ import { continues, forksOf, lastOfEachCluster, originText } from './lineage.js'
 
 type SetQuery = Pick<RestoreStackRequest, 'stack' | 'target' | 'cluster_id' | 'set' | 'at'>;
 
-/** `sets`: those of the stack, oldest first. Throws BACKUP_NONE, SET_AMBIGUOUS, AMBIGUOUS. */
+/** `sets` are the stack's sets, oldest first. Throws BACKUP_NONE, SET_AMBIGUOUS, AMBIGUOUS. */
 export function chooseSet(
   sets: readonly BackupSet[],
   query: SetQuery,
@@ -21,7 +25,7 @@ export function chooseSet(
       ({ id, cluster_id }) =>
         id.startsWith(query.set.toLowerCase()) && cluster_id.startsWith(query.cluster_id.toLowerCase()),
     )
-    // Lists show whole seconds, and such a time must find its set.
+    // Lists show times in whole seconds, and a time that was copied from a list must match its set.
     .filter(({ time }) => at === '' || parseTime(toSecond(time)) <= parseTime(at));
   if (query.set !== '' && matching.length > 1)
     throw swarmError('AMBIGUOUS', { kind: 'backup set', ref: query.set, count: matching.length });
@@ -40,9 +44,10 @@ export function chooseSet(
 }
 
 /**
- * Returns the last set of each cluster that a user may mean. The newest is no safe default: it may be of a drill, or of
- * a stack that somebody has just deployed empty. Only a cluster that has continued from another one's very last set
- * takes its place. `all` also has the suspect sets and those after the wanted time, which prove a fork as well.
+ * Returns the latest set of each cluster that the user may mean. The newest set is not a safe default: it may come from
+ * a drill, or from a stack that somebody has just deployed empty. A cluster supersedes another only if it was restored
+ * from that cluster's very last set. `allSets` includes suspect sets and sets after the requested time, since they also
+ * prove a fork.
  */
 function contenders(good: readonly BackupSet[], all: readonly BackupSet[], ownCluster: string): BackupSet[] {
   const latest = lastOfEachCluster(good);
@@ -63,7 +68,10 @@ function choiceText(set: BackupSet, ownCluster: string): string {
   return `--cluster ${set.cluster_id} (${facts.join(', ')})`;
 }
 
-/** A user may pick a drill's set from a list. And if production made no set after the drill, that looks like a move. */
+/**
+ * Warns if the set may come from a drill. A user may pick such a set from a list. And if production made no set after
+ * the drill, the drill looks like a move to a new cluster.
+ */
 function originWarnings(set: BackupSet, sets: readonly BackupSet[], ownCluster: string): string[] {
   const origin = (ancestor: string): string => `this set comes from a stack that was ${originText(set, ancestor)}`;
   const forks = forksOf(set, sets).map(

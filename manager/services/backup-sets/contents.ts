@@ -1,4 +1,7 @@
-/** What a set of a stack contains. Pure. */
+/**
+ * Determines what the backup set of a stack contains: its volumes, its services, and the objects that they refer to.
+ * Pure.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { BACKUP_SETS_LEVEL } from '../../../model/features/table.js';
@@ -32,7 +35,7 @@ export const volumesOf = (view: StoreView, stack: string): Volume[] =>
     ({ stacks, has_data, has_driver }) => stacks.includes(stack) && has_data && !has_driver,
   );
 
-/** Returns the volume's entry in a set, still without a backup. */
+/** Returns the volume's entry in a set. Its backup is filled in later. */
 export const memberOf = (view: StoreView, { id, name, services, policy, node_id }: Volume): SetVolume => ({
   ...{ id, name, services, policy },
   node: shownNode(view, node_id),
@@ -58,7 +61,10 @@ export function checkVolumes(view: StoreView, stack: string, volumes: readonly V
   }
 }
 
-/** Says why the stack's present code may not fit data from the time `since`. Undefined: it does. */
+/**
+ * Describes a change after `since` because of which the stack's current code may not match data from that time. Returns
+ * undefined if there is none.
+ */
 export function whyCodeDiffers(view: StoreView, stack: string, since: string): string | undefined {
   const changed = servicesOf(view, stack).find((service) => hasChangedSince(view, service, since));
   if (changed) return `${changed.spec.name} was deployed meanwhile`;
@@ -66,7 +72,7 @@ export function whyCodeDiffers(view: StoreView, stack: string, since: string): s
   return folder && `the project's files in ${folder.volume} have changed meanwhile`;
 }
 
-/** Returns the services with all that they refer to. */
+/** Returns the services with the networks, secrets, configs and variables that they refer to. */
 export function collectObjects(
   view: StoreView,
   stack: string,
@@ -90,7 +96,7 @@ export function collectObjects(
 }
 
 function hasChangedSince(view: StoreView, { id, spec }: Service, moment: string): boolean {
-  // Its deploy may be older, but the data lacks the result of the migration.
+  // A migration that completed later counts as a change even if its deploy is older, since the data lacks its result.
   const hasRun = ({ status, updated_at }: Task): boolean => status.state === 'complete' && updated_at > moment;
   const specs = servicesOf(view, spec.labels[STACK_LABEL] ?? '').map((service) => service.spec);
   if (spec.schedule === '' && isMigration(specs, spec.name) && [...view.tasks.byService(id)].some(hasRun)) return true;

@@ -1,19 +1,25 @@
-/** Which paths of the hosts a copy may mount. A read-only mount does not keep a task from writing to a socket. Pure. */
+/**
+ * Decides which bind mounts an isolated copy of a stack (`stack restore --as` or `--test`) may keep. The copy must not
+ * reach the original, and a read-only mount does not prevent a task from writing to a socket. Pure.
+ */
 import { isUsersPath, isWithin } from '../../../model/host-paths/binds.js';
 import { isJob } from '../../../model/service/mode.js';
 import type { Mount, Service, ServiceSpec } from '../../../proto/types.js';
 
-/** What the nodes have at a path, the most dangerous first. A `folder` has no socket now. */
+/** What the nodes have at a path, the most dangerous kind first. A `folder` currently contains no socket. */
 export const BIND_KINDS = ['socket', 'unknown', 'folder', 'file', 'missing'] as const;
 export type BindKind = (typeof BIND_KINDS)[number];
 
-/** By the source of a mount. One without an entry is `unknown`. */
+/** Keyed by the source path of a mount. A path without an entry is `unknown`. */
 export type BindKinds = ReadonlyMap<string, BindKind>;
 
 export const bindMountsOf = ({ task_template }: ServiceSpec): Mount[] =>
   task_template.container_spec.mounts.filter(({ type }) => type === 'bind');
 
-/** Returns why the copy of the service `user` does not get the path. `services`: all of the original. */
+/**
+ * Returns why the copy of the service may not mount `source`, or undefined if it may. `services` are all services of
+ * the original stack.
+ */
 export function whyWithheld(
   source: string,
   user: string,
@@ -26,7 +32,7 @@ export function whyWithheld(
   if (kind === 'socket') return 'a socket or a named pipe there may lead to the original';
   if (kind === 'unknown') return 'not all nodes could search it for sockets';
   if (kind === 'file') return undefined;
-  // A server that is stopped or restarts has no socket for the search to find.
+  // A server that is stopped or restarting has no socket that the search could find, so writable mounts count too.
   const writesThere = ({ source: path, read_only }: Mount): boolean =>
     !read_only && isUsersPath(path) && kinds.get(path) !== 'file' && (isWithin(path, source) || isWithin(source, path));
   const server = services.find(

@@ -1,4 +1,7 @@
-/** Turns a set into that of a copy, which shares nothing with the original but its images. Pure. */
+/**
+ * Rewrites the manifest of a backup set so that it restores as an isolated copy under another stack name (`stack
+ * restore --as` or `--test`). The copy shares nothing with the original stack but its images. Pure.
+ */
 import { COPY_LABEL, PRE_DEPLOY_LABEL, ROUTE_LABEL, STACK_LABEL } from '../../../model/labels.js';
 import { portsOf, storedNetworks } from '../../../model/network/needs.js';
 import { NETWORK_OPTIONS } from '../../../model/network/options.js';
@@ -23,11 +26,11 @@ import { whyWithheld, type BindKinds } from './copy-binds.js';
 
 type Labels = Record<string, string>;
 
-/** A user's own reverse proxy would send the original's visitors to the copy. */
+/** These labels are dropped, or a user's own reverse proxy would send the original's traffic to the copy. */
 const PROXY_LABEL = /^(traefik\.|caddy(_\d+)?($|\.))/i;
-/** Labels whose values are names. */
+/** Labels whose values are names of objects, and must be renamed too. */
 const NAMING_LABELS = [PRE_DEPLOY_LABEL, BASE_LABEL];
-/** The network of services that had none, or one of their host. */
+/** The network for services that had no network, or only a network of their host. */
 const SPARE = 'isolated';
 
 const without = (labels: Labels, isDropped: (key: string) => boolean): Labels =>
@@ -80,7 +83,7 @@ class Copier {
     };
   }
 
-  /** External objects get a prefix of their own, so that "shop_db" and "db" stay two. */
+  /** External objects get a separate prefix, so that "shop_db" and "db" remain distinct. */
   readonly #rename = (name: string): string => {
     const prefix = `${this.#original.set.stack}_`;
     if (name === '') return '';
@@ -158,7 +161,7 @@ class Copier {
     };
   }
 
-  /** Settings that name a service in full, such as DB_HOST=shop_db, must lead to its copy. */
+  /** Adds the service's original name as an alias, so that settings such as DB_HOST=shop_db resolve to its copy. */
   #attachments({ name, task_template: task }: ServiceSpec): TaskSpec['networks'] {
     if (task.network_owner !== '' || task.networks.some(({ target }) => target === 'none')) return task.networks;
     const stored = storedNetworks(task);
@@ -168,7 +171,10 @@ class Copier {
     }));
   }
 
-  /** A folder of the host, or a volume with a driver, would be the original's data. A socket is a way out. */
+  /**
+   * A writable host folder, or a volume with a driver, would contain the original's data. A socket would break the
+   * isolation.
+   */
   #mount({ name }: ServiceSpec, mount: Mount): Mount[] {
     const { type, source, read_only, volume_options: options } = mount;
     const warn = (text: string): void => void this.warnings.push(`${this.#rename(name)} ${text}`);
@@ -198,7 +204,7 @@ class Copier {
     return { ...volume, id: name, name, services: volume.services.map(this.#rename), policy: { ...policy, backup } };
   }
 
-  /** The source of its mount may be a template. */
+  /** The source of the volume's mount may be a template, which is renamed and then expanded again. */
   #volumeName(name: string): string {
     for (const { spec } of this.#original.services)
       for (const source of namedVolumes(spec.task_template)) {

@@ -1,4 +1,7 @@
-/** Deletes the sets of a removed stack, and the backups of its volumes. It stores no step: a repeat finds what is left. */
+/**
+ * Deletes the backup sets of a removed stack, and the backups of its volumes. No progress is stored: after an
+ * interruption, a repeated request finds what is left.
+ */
 import { messageOf, SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
@@ -25,10 +28,14 @@ import { findRecordsUsingSets, written } from './record.js';
 
 interface Found {
   repository: Repository;
+  /** The repository's entry in the response. */
   shown: DeleteStackBackupsResponse['repositories'][number];
 }
 
-/** Throws BACKUPS_IN_USE, STACK_BUSY, VOLUME_BUSY, and the errors of the targets. */
+/**
+ * Lists the stack's repositories, and deletes those that the request has `confirmed`. Throws BACKUPS_IN_USE,
+ * STACK_BUSY, VOLUME_BUSY, and the errors of the targets.
+ */
 export async function deleteBackups(
   store: Store,
   caller: Caller,
@@ -46,7 +53,7 @@ export async function deleteBackups(
     found.push(...result.found);
     kept.push(...result.kept);
   }
-  // Sets go first, so that an interruption leaves none that lacks a volume.
+  // Sets are deleted first, so that an interruption leaves no set whose volumes are missing.
   const chosen = found
     .filter(({ shown }) => confirmed.length === 0 || confirmed.includes(shown.address))
     .sort((a, b) => a.shown.volume.localeCompare(b.shown.volume));
@@ -80,7 +87,7 @@ async function searchTarget(
     try {
       return { repository, ...(await callNode(nodeId, 'backup-summary', { repository }, { signal })) };
     } catch (error) {
-      // A damaged repository of another stack must not keep these backups for ever.
+      // A damaged repository of another stack must not block this deletion forever.
       if (!(error instanceof SwarmError) || signal.aborted) throw error;
       return { repository, snapshots: 0, stacks: [], error };
     }
@@ -123,7 +130,10 @@ function checkUnused(view: StoreView, stack: string, volumeIds: readonly string[
     checkAdmits(view, volume, 'removal of the true copy');
 }
 
-/** Returns a node that may still store WAL of the volume, as for some seconds after the database has stopped. */
+/**
+ * Returns a node that may still archive WAL of the volume, which continues for some seconds after the database has
+ * stopped.
+ */
 function findReceiverNode(volume: Volume | undefined): string | undefined {
   const { node_id = '', left_nodes = [] } = volume?.backup_status.archive ?? {};
   return node_id || left_nodes[0];
@@ -138,7 +148,10 @@ function checkArchived(view: StoreView, stack: string, volumeIds: readonly strin
   }
 }
 
-/** If the stack returns, it must not count as protected, and its database needs a new base backup. */
+/**
+ * Clears the backup status that refers to the repository. If the stack is deployed again, it must not count as
+ * protected, and its database needs a new base backup.
+ */
 function resetStatus(view: StoreView, stack: string, repository: Repository): StoreChange[] {
   const { backup_status: blank } = makeVolume({});
   const [record, volume] = [view.stackBackups.get(stack), view.volumes.get(repository.volumeId)];

@@ -1,4 +1,7 @@
-/** Applies the rules of data directories to the plan of a restore, before anything stops. */
+/**
+ * Checks the plan of a stack's restore against the two rules for data directories, before any service stops: no second
+ * server may start on a directory, and no service may get older data without the user's consent.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { inSlices } from '../../../lib/slices.js';
 import { describeOlderData } from '../../../model/directories/older-data.js';
@@ -31,7 +34,8 @@ export async function checkDirectories(
     remove_services.filter((name) => !specs.some((spec) => spec.name === name)),
   );
   const older = specs.flatMap((spec) => findSwitchToOlderData(after, view.services.byName(spec.name), spec));
-  // Whoever restores a set asks for its older data, but not for what lies in a directory that the set lacks.
+  // Restoring a set implies consent to the set's older data, but not to older data in a directory that is not in the
+  // set.
   const unasked = older.filter(
     (found) => needsConsent(view, found) && !volumes.some(({ record }) => record.name === found.directory.volume),
   );

@@ -1,6 +1,7 @@
 /**
- * A project's folder that no task has written to has no record, and a set has only its project files. Records learn of a
- * first write late, so a set and a restore ask the nodes.
+ * Handles project folders in backup sets. A project folder is a volume that a deploy fills with the project's files.
+ * Until a task writes to it, it has no volume record, and a set contains only those files. The store learns of a first
+ * write with a delay, so a backup or restore first asks the nodes.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { groupBy } from '../../../lib/group-by.js';
@@ -27,7 +28,10 @@ import type { StackRun } from './stack-run.js';
 
 type Placed = Omit<VolumePlacement, 'source'>;
 
-/** Returns the volumes that may have only the project's files, and that the services' sets cover. */
+/**
+ * Returns the names of the writable project folders that the services' backup sets cover. They may still have only the
+ * project's files.
+ */
 function lazyFoldersOf(services: readonly Service[]): string[] {
   const names = services.flatMap(({ spec }) =>
     folderMountsOf(spec.task_template)
@@ -39,8 +43,9 @@ function lazyFoldersOf(services: readonly Service[]): string[] {
 }
 
 /**
- * Resolves when each copy of these folders that tasks have written to has a record. Returns warnings about the nodes
- * that cannot tell, since a lost worker must fail neither a set nor a restore. Throws STACK_OPERATION_FAILED.
+ * Resolves when every copy of the services' project folders that a task has written to has a volume record. Returns
+ * warnings for nodes that do not answer, since a lost worker must fail neither a backup nor a restore. Throws
+ * STACK_OPERATION_FAILED.
  */
 export async function recordFirstWrites(run: StackRun, services: readonly Service[]): Promise<string[]> {
   const { view } = run;
@@ -78,9 +83,9 @@ export async function recordFirstWrites(run: StackRun, services: readonly Servic
 }
 
 /**
- * Returns the folders that had only the project's files at the moment of the set, and have data now. Their restore sets
- * that aside, and the next task fills them again. `restored`: the volumes that get a backup. Throws VOLUME_BUSY,
- * STACK_RESTORE_IMPOSSIBLE.
+ * Returns the folders that had only the project's files when the set was made, but have data now. The restore sets that
+ * data aside, and the next task fills the folder with the project's files again. `restored` are the volumes that are
+ * restored from a backup. Throws VOLUME_BUSY, STACK_RESTORE_IMPOSSIBLE.
  */
 export function foldersToReset(
   view: StoreView,
@@ -115,7 +120,9 @@ export function foldersToReset(
   return all;
 }
 
-/** Names the written copies of replicas that a restore cannot reach. */
+/**
+ * Returns a warning for each replica's copy of a folder that has data, but cannot be reset because its node is not up.
+ */
 export const unreachedCopies = (view: StoreView, services: readonly Service[]): string[] =>
   lazyFoldersOf(services)
     .flatMap((name) => [...view.volumes.byName(name)])
@@ -125,7 +132,7 @@ export const unreachedCopies = (view: StoreView, services: readonly Service[]): 
         `${shownNode(view, node_id)} is not ready, so its copy of ${name} stays as it is. When it is back, remove that with "swarm volume rm", or restore again`,
     );
 
-/** For the plan, which may not know of a first write yet. */
+/** Returns the resets to show in the plan. Includes folders whose first write may not be recorded yet. */
 export function resetSteps(
   view: StoreView,
   stack: string,

@@ -1,4 +1,7 @@
-/** Shows how far the images of a backup set are. They may take much longer than its volumes. */
+/**
+ * Stores the progress of copying images into a backup set, for display. Images may take much longer than the set's
+ * volumes.
+ */
 import type { Cancel } from '../../../lib/clock.js';
 import { messageOf } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -7,7 +10,7 @@ import type { StackRun } from './stack-run.js';
 
 export class ImageProgress {
   readonly #run: StackRun;
-  /** Nobody watches a scheduled backup. */
+  /** False for a scheduled backup, which nobody watches. */
   #isShown: boolean;
   #progress: VolumeProgress | null = null;
   #cancel: Cancel | undefined;
@@ -17,7 +20,10 @@ export class ImageProgress {
     this.#isShown = !run.operation.automatic;
   }
 
-  /** Returns the listener for the bytes of the step, which can be called at any rate. `total_bytes`: 0 if unknown. */
+  /**
+   * Returns a callback that adds bytes to the step's progress. Writes are throttled, so it can be called at any rate.
+   * `total_bytes` is 0 if unknown.
+   */
   beginStep(step: string, total_bytes = 0): (count: number) => void {
     let bytes = 0;
     const addBytes = (count: number): void => {
@@ -34,7 +40,7 @@ export class ImageProgress {
     this.#cancel?.();
   }
 
-  /** The next write waits for this one, so that they do not pile up behind a slow disk. */
+  /** The next write is scheduled only after this one, so that writes do not pile up behind a slow disk. */
   #store(): void {
     const { stack, options } = this.#run;
     void this.#run

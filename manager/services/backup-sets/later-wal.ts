@@ -1,4 +1,7 @@
-/** Tells of the WAL that a lost cluster has archived after its set, which may be a whole day of commits. */
+/**
+ * Warns if a lost cluster has archived PostgreSQL WAL after the backup set that is being restored. That WAL may hold a
+ * whole day of commits.
+ */
 import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
@@ -9,7 +12,10 @@ import { clusterIdOf, type Caller } from '../../data/backups/repository.js';
 import type { StoreView } from '../../store/kinds.js';
 import type { VolumePlacement } from './plan-volumes.js';
 
-/** Within one cluster, going back is the purpose of a restore. Throws the errors of the target. */
+/**
+ * Sets of this cluster get no warning, since going back in time is then the purpose of the restore. Throws the errors
+ * of the target.
+ */
 export async function laterWalWarnings(
   view: StoreView,
   { callNode, nodeId, signal }: Caller,

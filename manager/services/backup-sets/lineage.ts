@@ -1,11 +1,17 @@
-/** How the sets of several clusters descend from each other. Pure. */
+/**
+ * Tracks how the backup sets of several clusters descend from each other. A set's `ancestors` are the clusters from
+ * which its data was restored, and `fork_times` has the time of the restored set for each of them. Pure.
+ */
 import { parseTime } from '../../../lib/clock.js';
 import { toSecond } from '../../../model/volume/spans.js';
 import type { BackupSet } from '../../../proto/types.js';
 
 type Lineage = Pick<BackupSet, 'ancestors' | 'fork_times'>;
 
-/** Returns what the later sets of a restored stack say of their origin. A copy continues nothing. */
+/**
+ * Returns the lineage for the future sets of a stack that was restored from `set`. A copy under another name has no
+ * ancestors.
+ */
 export function lineageAfter(set: BackupSet, stack: string, ownCluster: string): Lineage {
   if (stack !== set.stack) return { ancestors: [], fork_times: {} };
   const forks = Object.entries({ ...set.fork_times, [set.cluster_id]: set.time });
@@ -15,16 +21,22 @@ export function lineageAfter(set: BackupSet, stack: string, ownCluster: string):
   };
 }
 
-/** Whether `set` is known to descend from `other`, or from a later set of that cluster. One clock gave both times. */
+/**
+ * Whether `set` is known to descend from `other`, or from a later set of that cluster. Both times come from that
+ * cluster's clock.
+ */
 export const continues = (set: BackupSet, other: BackupSet): boolean =>
   parseTime(other.time) <= parseTime(set.fork_times[other.cluster_id] ?? '');
 
-/** `sets`: oldest first. */
+/** `sets` must be sorted oldest first. */
 export const lastOfEachCluster = (sets: readonly BackupSet[]): BackupSet[] => [
   ...new Map(sets.map((set) => [set.cluster_id, set])).values(),
 ];
 
-/** Returns the last set of each ancestor that may have gone on after the restore, as production does after a drill. */
+/**
+ * Returns the latest set of each ancestor cluster that may have kept running after the restore, as production does
+ * after a trial restore elsewhere.
+ */
 export const forksOf = (set: BackupSet, sets: readonly BackupSet[]): BackupSet[] =>
   lastOfEachCluster(sets).filter((last) => set.ancestors.includes(last.cluster_id) && !continues(set, last));
 

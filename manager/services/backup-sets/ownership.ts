@@ -1,4 +1,7 @@
-/** Decides whether the backups of a volume go with those of a removed stack. In doubt, they stay. Pure. */
+/**
+ * Decides whether the backups of a volume belong to a removed stack, and are deleted with its backup sets. In doubt,
+ * they are kept. Pure.
+ */
 import { isRemoval } from '../../../model/revision/stack-history.js';
 import { mountedVolumes } from '../../../model/stack/own-volumes.js';
 import { hasStack } from '../../rules/objects/removed.js';
@@ -6,18 +9,21 @@ import type { StoreView } from '../../store/types.js';
 
 export interface OwnershipEvidence {
   stack: string;
-  /** Names of the volumes that the user counts as the stack's. */
+  /** The volumes that the user has named as the stack's (`--volume`). */
   named: readonly string[];
   /** The stacks that still have sets in the target. */
   withSets: readonly string[];
 }
 
+/**
+ * `own` backups are deleted, and `foreign` ones are ignored. `staysSince` gives the reason for keeping doubtful ones.
+ */
 export type BackupOwnership = 'own' | 'foreign' | { staysSince: string };
 
-/** An id is the volume's name, perhaps with "@" and a service or a node. */
+/** A volume's id is its name, optionally followed by "@" and a service or a node. */
 export const parseVolumeName = (id: string): string => id.replace(/@.*/, '');
 
-/** `tagged`: the stacks whose sets have included the volume. */
+/** `taggedStacks` are the stacks whose sets have included the volume, according to the tags of its snapshots. */
 export function decideOwnership(
   view: StoreView,
   evidence: OwnershipEvidence,
@@ -27,7 +33,7 @@ export function decideOwnership(
   const { stack, named, withSets } = evidence;
   const name = parseVolumeName(id);
   const revisions = [...view.stackRevisions.values()];
-  // The stacks whose files have defined the volume, and not only mounted it as an external one.
+  // The stacks whose files have defined the volume, as opposed to mounting it as an external volume.
   const definers = revisions
     .flatMap(({ services }) => services.flatMap(mountedVolumes))
     .flatMap(([volume, definer]) => (volume === name && definer !== undefined ? definer : []));
@@ -44,7 +50,7 @@ export function decideOwnership(
     return { staysSince: `the stack ${user} has used it too${advise(name)}` };
   if (isClaimed) return 'own';
 
-  // "shop_test_db" may be of the stack "shop" or of "shop_test". A name with one underscore has only one reading.
+  // "shop_test_db" may belong to the stack "shop" or to "shop_test". Only a name with one underscore is unambiguous.
   const services = view.volumes.get(id)?.services ?? [];
   const isOwnName = (one: string): boolean => one.startsWith(`${stack}_`) && one.split('_').length === 2;
   if (services.every((one) => one.startsWith(`${stack}_`)) && [name, ...services].some(isOwnName)) return 'own';

@@ -1,4 +1,7 @@
-/** Gives the services of a set their networks, secrets and configs in this cluster. It changes no stored one. Pure. */
+/**
+ * Plans the networks, secrets, configs and variables that the services of a backup set need in this cluster. Matching
+ * objects are reused and missing ones are created; an existing object is never changed. Pure.
+ */
 import { must } from '../../../lib/assert.js';
 import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
@@ -26,17 +29,17 @@ type Payload = Secret | Config;
 export class ObjectPlan {
   readonly creations: StoreChange[] = [];
   readonly steps: RestoreStep[] = [];
-  /** The store after the creations. */
+  /** The store as it will be after `creations`. */
   readonly view: StoreView;
-  /** Those of the set, with the ids of this cluster. */
+  /** The set's variables, with the ids that their values have in this cluster. */
   readonly variables: SetManifest['variables'];
   readonly #context: Context;
   readonly #stack: string;
   readonly #tables = emptyTables();
-  /** By the ids in the set. */
+  /** Maps the id of each object in the set to its counterpart in this cluster. */
   readonly successors = new Map<string, ObjectName>();
 
-  /** Throws the refusals of these objects, and STACK_RESTORE_IMPOSSIBLE. */
+  /** Throws the validation errors of these objects, and STACK_RESTORE_IMPOSSIBLE. */
   constructor(context: Context, stack: string, manifest: Objects) {
     const { view } = context;
     const { networks, secrets, configs } = this.#tables;
@@ -53,7 +56,7 @@ export class ObjectPlan {
     for (const config of manifest.configs) this.#note('config', config, this.#payload('config', config));
   }
 
-  /** Returns a specification of the set with the ids and names of this cluster. */
+  /** Translates a service specification from the set to the ids and names of this cluster. */
   resolve(spec: ServiceSpec): ServiceSpec {
     return withSuccessors(spec, (id) => must(this.successors.get(id), 'an object that a service of the set names'));
   }
@@ -73,7 +76,7 @@ export class ObjectPlan {
     this.successors.set(wanted.id, { kind, id: object.id, name });
   }
 
-  /** A copy gets values of its own, since no service may name those of another stack. */
+  /** A copy of a stack gets its own values, since a service may not refer to the values of another stack. */
   #variables({ secrets, variables }: Objects): SetManifest['variables'] {
     const stack = this.#stack;
     const kept = keptValuesOf(this.view, stack);
@@ -117,7 +120,10 @@ export class ObjectPlan {
     return network;
   }
 
-  /** If its name stands for other content by now, it becomes a new version that belongs to the stack. */
+  /**
+   * Returns the secret or config to use. If its name now has other content, the set's content becomes a new version
+   * that belongs to the stack.
+   */
   #payload(kind: PayloadKind, { spec }: Payload): Payload {
     const stack = this.#stack;
     const all: Payload[] = [...payloadsOf(this.view, kind).values()];

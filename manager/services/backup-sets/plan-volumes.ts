@@ -1,4 +1,4 @@
-/** Gives each volume of a set a record and a node in this cluster. Pure. */
+/** Chooses a volume record and a node in this cluster for each volume of a backup set that is being restored. Pure. */
 import { swarmError } from '../../../lib/errors.js';
 import { looksClustered } from '../../../model/disruption/members.js';
 import { BACKUP_SETS_LEVEL } from '../../../model/features/table.js';
@@ -17,7 +17,7 @@ import type { StoreView } from '../../store/types.js';
 
 export interface VolumePlacement {
   source: SetVolume;
-  /** The stored one, or a new one. */
+  /** The existing volume record, or a new one. */
   record: Volume;
   nodeId: string;
 }
@@ -26,15 +26,15 @@ export const takesTasks = (node: Node): boolean => node.status.state === 'ready'
 
 const podOf = ({ spec }: Service): string => spec.task_template.network_owner || spec.name;
 
-/** Volumes that must be on one node, and the slots that connect them, as "SLOT POD". */
+/** Volumes that must be on the same node, and the slots that mount them together, each as "SLOT POD". */
 interface Group {
   volumes: SetVolume[];
   slots: string[];
 }
 
 /**
- * `unplaced`: copies of replicas, of which a smaller cluster cannot take all. Throws STACK_RESTORE_IMPOSSIBLE if another
- * volume has no node.
+ * `unplaced` are per-replica copies of a volume for which a smaller cluster has no node left. Throws
+ * STACK_RESTORE_IMPOSSIBLE if any other volume fits no node.
  */
 export function placeVolumes(
   view: StoreView,
@@ -45,7 +45,7 @@ export function placeVolumes(
   const unplaced: SetVolume[] = [];
   const nodes = [...view.nodes.values()].filter((node) => takesTasks(node) && nodeLevel(node) >= BACKUP_SETS_LEVEL);
   const wasOn = ({ volumes }: Group, { id }: Node): boolean => volumes.some(({ node }) => node === shownNode(view, id));
-  // Those whose node exists choose first.
+  // Groups whose original node still exists choose first.
   const isHomeless = (group: Group): number => Number(!nodes.some((node) => wasOn(group, node)));
   for (const group of groupsOf(volumes, services).sort((a, b) => isHomeless(a) - isHomeless(b))) {
     const members = group.volumes.map((source) => ({ source, stored: storedRecord(view, source, placed) }));

@@ -1,4 +1,7 @@
-/** How an operation begins and ends in a stack's record, and in those of its volumes. Pure. */
+/**
+ * Begins and ends operations (backup, restore, restore test) in a stack's `StackBackup` record, and in the records of
+ * its volumes. Pure: the functions return the changes to commit.
+ */
 import { rfc3339 } from '../../../lib/clock.js';
 import { cut } from '../../../lib/cut.js';
 import { randomBase36 } from '../../../lib/id.js';
@@ -15,7 +18,7 @@ import type { StoreChange, StoreView } from '../../store/types.js';
 
 export type OperationResult = Pick<StackOperation, 'state' | 'message'>;
 
-/** Short, since users type the id of a set. */
+/** The id is short, since a backup's id becomes the id of its set, which users type. */
 export const newOperationId = (random: Random): string => randomBase36(random, 10);
 
 export const recordOf = (view: StoreView, stack: string): StackBackup =>
@@ -36,7 +39,7 @@ export const withStatus = (record: StackBackup, status: Partial<BackupStatus>): 
   status: { ...record.status, ...status },
 });
 
-/** Begins an operation, and ends the one that it preempts. Throws as `checkStackAdmits`. */
+/** Begins an operation, and ends the operation that it preempts, if any. Throws the errors of `checkStackAdmits`. */
 export function beginning(
   moment: Moment,
   record: StackBackup,
@@ -50,14 +53,14 @@ export function beginning(
     : [written(moment.view, { ...record, operation })];
 }
 
-/** Returns the volumes that still work for the operation. */
+/** Returns the volumes whose part of the stack's operation has not ended yet. */
 export const volumesAtWork = (view: StoreView, { id, volumes }: StackOperation): Volume[] =>
   volumes.flatMap((each) => view.volumes.get(each.id) ?? []).filter(({ operation }) => operation?.id === id);
 
 export const cancelVolumes = ({ view, now }: Moment, operation: StackOperation, message: string): StoreChange[] =>
   volumesAtWork(view, operation).map((volume) => updated(ended(volume, { state: 'cancelled', message }, now)));
 
-/** Specifications may contain passwords. */
+/** Drops the data that only the running operation needs. Its service specifications may contain passwords. */
 export const withoutWork = (operation: StackOperation): StackOperation => ({
   ...operation,
   volumes: [],
@@ -67,7 +70,7 @@ export const withoutWork = (operation: StackOperation): StackOperation => ({
   progress: null,
 });
 
-/** Ends the record's operation, and frees its volumes. */
+/** Ends the record's operation, and cancels the operations of its volumes. */
 export function ending(
   moment: Moment,
   record: StackBackup,
@@ -88,13 +91,16 @@ export function ending(
   ];
 }
 
-/** After a failure, it tells the schedule that another attempt would only stop the writers again. */
+/**
+ * Returns the longest time for which the backup has stopped a volume's tasks. After a failure, this tells the schedule
+ * that a retry would stop them again.
+ */
 function longestPause(view: StoreView, { id, kind, volumes }: StackOperation): number {
   const results = kind === 'backup' ? volumes.flatMap((each) => view.volumes.get(each.id)?.history ?? []) : [];
   return Math.max(0, ...results.filter((result) => result.id === id).map(({ paused }) => paused));
 }
 
-/** A test runs in the record of its copy, but its verdict is about the original. */
+/** A restore test runs in the record of the temporary copy, but its result is stored in the original stack's record. */
 function testResult(view: StoreView, { kind, state, set, message, ended_at }: StackOperation): StoreChange[] {
   const original = view.stackBackups.get(set.stack);
   if (kind !== 'test' || state === 'cancelled' || !original || set.cluster_id !== clusterIdOf(view)) return [];

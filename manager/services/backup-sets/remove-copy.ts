@@ -1,4 +1,7 @@
-/** Removes the copy of a test, with its data. It touches only what a copy has made, and can be repeated. */
+/**
+ * Removes the temporary copy of a stack that a restore test has created, including its data. Touches only objects that
+ * belong to the copy, and is idempotent.
+ */
 import { sleep, SECOND } from '../../../lib/clock.js';
 import { hasCode, messageOf } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -22,7 +25,7 @@ export async function removeCopy(run: StackRun): Promise<void> {
     [...table.values()].filter(
       ({ spec: { name, labels } }) => name !== '' && labels[STACK_LABEL] === stack && COPY_LABEL in labels,
     );
-  // A node that still prepares a task would create its volumes again.
+  // Stop the services first: a node that is still preparing a task would create its volumes again.
   if (own(view.services).length === servicesOf(view, stack).length) await stopServices(run);
   const { services, volumes } = run.operation;
   const names = [
@@ -31,7 +34,7 @@ export async function removeCopy(run: StackRun): Promise<void> {
   const tasks = () =>
     names.flatMap((name) => [...view.tasks.byVolume(name)].map(({ node_id: nodeId }) => ({ name, nodeId })));
   const records = () => names.flatMap((name) => [...view.volumes.byName(name)]);
-  // A volume with only the project's files has no record.
+  // Include the locations of tasks, since a volume that has only the project's files has no record.
   const places = [...tasks(), ...records().flatMap(copiesOf)].filter(({ nodeId }) => nodeId !== '');
 
   const warnings: string[] = [];
@@ -64,7 +67,7 @@ export async function removeCopy(run: StackRun): Promise<void> {
   }));
 }
 
-/** The node may be removing a task's container at the same time. */
+/** Retries while the volume is in use, since the node may still be removing a task's container. */
 async function removeVolume(
   { options: { callNode, clock }, signal }: StackRun,
   { name, nodeId }: { name: string; nodeId: string },

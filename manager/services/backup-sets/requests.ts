@@ -44,7 +44,10 @@ interface Options {
 
 type Asker = Pick<Call, 'author' | 'signal'>;
 
-/** Serves the users' requests to make, list and restore the backup sets of stacks. */
+/**
+ * Serves the users' requests to create, list, restore and delete backup sets (backups of whole stacks). A backup or
+ * restore is only stored as an operation here; the leader's loop runs it.
+ */
 export class BackupSetApi {
   readonly #options: Options;
 
@@ -104,7 +107,7 @@ export class BackupSetApi {
     return { ...answer, operation_id: input.id };
   }
 
-  /** With nothing else to cancel, it means the stack's test. */
+  /** If the stack itself has no operation, cancels its restore test. */
   async cancel(ref: string): Promise<StackBackup> {
     const { store } = this.#options;
     const stack = [ref, rehearsalOf(ref)].find((name) => recordOf(store.view, name).operation) ?? ref;
@@ -150,7 +153,8 @@ export class BackupSetApi {
       sets,
       warnings: [unread],
     } = await listSets(view, caller, request);
-    // The sets that cannot be read may be the ones with the data.
+    // Fail unless the user has chosen a readable set explicitly, since the unreadable sets may be the ones with the
+    // data.
     if (
       unread !== undefined &&
       !sets.some(
@@ -174,6 +178,7 @@ export class BackupSetApi {
     return { ...record, operation: operation && { ...withoutWork(operation), progress } };
   }
 
+  /** Runs `read` with a caller for a node that can reach the backup targets. */
   #reading<Result>(stack: string, signal: AbortSignal, read: (caller: Caller) => Promise<Result>): Promise<Result> {
     const caller = { ...this.#options, signal, nodeId: nodeForTarget(this.#options.store.view).id };
     return withPool(caller, `sets ${stack}`, read);
@@ -182,12 +187,15 @@ export class BackupSetApi {
 
 function checkBackup(view: StoreView, stack: string): void {
   policyOf(view, stack);
-  // Other obstacles may pass while the leader waits.
+  // Check only the volumes of lost nodes. Other obstacles may clear while the leader waits.
   const lost = volumesOf(view, stack).filter(({ node_id }) => isGone(view, node_id));
   checkVolumes(view, stack, lost);
 }
 
-/** Returns the name of the stack that is written. Throws USAGE, MISSING_FIELD, INVALID_FIELD. */
+/**
+ * Validates the request, and returns the name of the stack that the restore writes: the original or a copy. Throws
+ * USAGE, MISSING_FIELD, INVALID_FIELD.
+ */
 function destinationOf({ stack, copy_name: copy, test, allow_egress, set, at }: RestoreStackRequest): string {
   const usage = (why: string): Error => swarmError('USAGE', { why });
   if (stack === '') throw swarmError('MISSING_FIELD', { field: 'stack', expected: 'the name of a stack' });

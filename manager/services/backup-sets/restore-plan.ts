@@ -1,4 +1,7 @@
-/** Decides all that the restore of a set does. The user's plan and the leader's procedure both come from here. Pure. */
+/**
+ * Plans everything that the restore of a backup set (the backup of a whole stack) does. Both the plan that the user
+ * sees and the leader's procedure come from here. Pure.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { bytesSize } from '../../../lib/human.js';
 import { bindsOf, isUsersPath } from '../../../model/host-paths/binds.js';
@@ -30,24 +33,26 @@ import { resetSteps } from './folders.js';
 import { ObjectPlan, type RestoreStep } from './plan-objects.js';
 import { placeVolumes, takesTasks, type VolumePlacement } from './plan-volumes.js';
 
-/** `stack`: the one that is written. With another name than that of the set, it is a copy. */
+/** `stack` is the stack to write. If it differs from the set's stack, the restore creates an isolated copy. */
 export type RestoreOptions = { stack: string } & Pick<StackOperation, 'allow_egress' | 'drop_constraints'>;
 
 export interface RestorePlan {
-  /** Networks, secrets and configs. */
+  /** The networks, secrets and configs to create. */
   creations: StoreChange[];
   variables: SetManifest['variables'];
   volumes: VolumePlacement[];
   services: Service[];
   steps: RestoreStep[];
   warnings: string[];
-  /** Whether services or data exist under these names. */
+  /** Whether the restore replaces or removes existing services or data. */
   replaces: boolean;
 }
 
 const impossible = (stack: string, why: string): Error => swarmError('STACK_RESTORE_IMPOSSIBLE', { stack, why });
 
-/** Throws STACK_RESTORE_IMPOSSIBLE, VOLUME_BUSY, and all that would refuse the deploy at the end. */
+/**
+ * Throws STACK_RESTORE_IMPOSSIBLE, VOLUME_BUSY, and every error that would reject the deploy at the end of the restore.
+ */
 export function planRestore(
   context: Context,
   original: SetManifest,
@@ -64,7 +69,7 @@ export function planRestore(
   if (isCopy) checkOnlyCopies(view, stack, manifest);
   const objects = new ObjectPlan(context, stack, manifest);
   const services = manifest.services
-    // A sidecar is checked against the service whose network it joins.
+    // Sidecars come last, since each is validated against the service whose network it joins.
     .toSorted((a, b) => a.spec.task_template.network_owner.length - b.spec.task_template.network_owner.length)
     .map((service) => ({
       ...service,
@@ -111,13 +116,14 @@ export function planRestore(
   };
 }
 
-/** Returns the names of all volumes that the service mounts. A template that depends on the node stays as it is. */
+/** Returns the names of all volumes that the service mounts. A template that depends on the node is not expanded. */
 export const mountedNames = (spec: ServiceSpec): string[] => [
   ...new Set(
     slotsOf(spec).flatMap((task) => namedVolumes(task.spec).map((source) => lastingName(source, task) ?? source)),
   ),
 ];
 
+/** Returns the names of the services outside the stack that mount the volume. */
 const outsidersOf = (view: StoreView, stack: string, volume: string): string[] =>
   [...view.services.values()]
     .filter(({ spec }) => spec.labels[STACK_LABEL] !== stack && mountedNames(spec).includes(volume))
@@ -132,13 +138,16 @@ function checkOnlyCopies(view: StoreView, stack: string, { set, services }: SetM
       throw impossible(set.stack, `its copy would get the volume ${name}, which ${user} uses`);
 }
 
-/** Returns the volumes of the service that the set does not bring back. */
+/** Returns the service's volumes that the set does not restore. */
 const lackingVolumes = (spec: ServiceSpec, { volumes }: SetManifest): string[] =>
   mountedNames(spec).filter(
     (name) => !volumes.some((volume) => volume.name === name) && !isReproducible(firstTaskOf(spec), spec, name),
   );
 
-/** The data has the result of a job that has run, unless the job fills a volume that the set lacks. */
+/**
+ * A job that has already run is skipped, since the restored data contains its result, unless it writes to a volume that
+ * is not in the set.
+ */
 function skipsRun({ id, spec, run_skipped }: Service, manifest: SetManifest, original: SetManifest): boolean {
   const wasScheduled = original.services.some((service) => service.id === id && service.spec.schedule !== '');
   return (
@@ -146,7 +155,10 @@ function skipsRun({ id, spec, run_skipped }: Service, manifest: SetManifest, ori
   );
 }
 
-/** Returns the service so that some node can run it. Constraints often name the hosts of the lost cluster. */
+/**
+ * Checks that some node can run the service, and drops unsatisfiable constraints if the user allows that. Constraints
+ * often name the hosts of the lost cluster.
+ */
 function withNode(
   view: StoreView,
   service: Service,
@@ -246,7 +258,7 @@ function serviceSteps(live: readonly Service[], services: readonly Service[]): R
   ].map((step) => ({ ...step, kind: 'service' }));
 }
 
-/** Says what the services need that the set lacks. */
+/** Returns warnings about the volumes, host paths and images that the services need but the set lacks. */
 function gapsOf(manifest: SetManifest): string[] {
   const { services, images } = manifest;
   const volumes = services.flatMap(({ spec }) => lackingVolumes(spec, manifest));

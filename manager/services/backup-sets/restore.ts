@@ -1,4 +1,8 @@
-/** The procedure that restores a set. No service stops before all data is staged, and none starts before it is in place. */
+/**
+ * Restores a backup set (the backup of a whole stack). The stored operation goes through the phases `preparing`,
+ * `copying` (the data is staged beside the volumes), `replacing` and `starting`. No service stops before all data is
+ * staged, and none starts before all data is in place.
+ */
 import { millisToNanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -58,13 +62,13 @@ async function prepare(run: StackRun): Promise<void> {
   });
   const binds = await searchBinds(run.options, manifest, stack, run.signal);
   const plan = (): RestorePlan => planRestore(run.context, manifest, planOptions, binds);
-  await recordFirstWrites(run, plan().services); // so that a refusal comes before the stop
+  await recordFirstWrites(run, plan().services); // so that an error comes before any service stops
   const warnings = await loadImages(
     run,
     manifest.images,
     plan().volumes.map(({ nodeId }) => nodeId),
   );
-  // Each may fill a transaction.
+  // One transaction per object, since a single object may fill a transaction.
   for (const creation of plan().creations) await run.advance(() => ({ changes: [creation] }));
   await run.advance(() => {
     const { creations, variables, volumes, services } = plan();
@@ -96,7 +100,7 @@ function volumeRequests(
     const services = [...new Set([...record.services, ...source.services])].filter(
       (name) => !record.spread_services.includes(name),
     );
-    // The volume may be created before any service mounts it, and needs its label then.
+    // The volume may be created before any service mounts it, and then needs the label of its creator.
     const isOwn = clusterLevel(view) >= OWNERS_LEVEL && isNamedAfter(record.name, stack);
     const creator = record.creator || (isOwn ? stack : '');
     const input = {
@@ -124,7 +128,7 @@ async function awaitStaging(run: StackRun): Promise<void> {
   await run.advance(() => {
     if (run.operation.cancelled) throw swarmError('CANCELLED', { why: 'a user has cancelled it' });
     const staged = volumesAtWork(view, operation);
-    // The volumes are written too, so that a request which preempts them at this moment cannot also succeed.
+    // Write the volumes too, so that this transaction conflicts with a concurrent request that preempts their restores.
     return staged.length < operation.volumes.length
       ? {}
       : { operation: { phase: 'replacing' }, changes: staged.map(updated) };
@@ -132,7 +136,10 @@ async function awaitStaging(run: StackRun): Promise<void> {
   if (run.isIn('copying')) await run.volumeResults();
 }
 
-/** Returns the results of the volumes. A user may start a service meanwhile. */
+/**
+ * Keeps the services stopped until the volumes' operations have ended, even if a user starts one meanwhile. Returns the
+ * results of those operations.
+ */
 async function keepStopped(run: StackRun): Promise<VolumeOperation[]> {
   const { view, stack, operation } = run;
   const isStarted = (): boolean => servicesOf(view, stack).some(({ stopped }) => !stopped);
@@ -143,7 +150,10 @@ async function keepStopped(run: StackRun): Promise<VolumeOperation[]> {
   return run.volumeResults();
 }
 
-/** Only after the stop can no task write to one more folder. */
+/**
+ * Resets the project folders that have been written to since the set was made. Runs after the services have stopped,
+ * when no task can write to another folder.
+ */
 async function requestResets(run: StackRun): Promise<void> {
   const { view, stack } = run;
   const { services, volumes, warnings } = run.operation;
@@ -180,7 +190,7 @@ async function replace(run: StackRun): Promise<void> {
   }));
 }
 
-/** Waits for all tasks, since even one without a volume could write to a restored database. */
+/** Waits until all tasks have stopped, since even a task without a volume could write to a restored database. */
 export async function stopServices(run: StackRun): Promise<void> {
   const { view } = run;
   const live = servicesOf(view, run.stack);
@@ -191,8 +201,8 @@ export async function stopServices(run: StackRun): Promise<void> {
 }
 
 /**
- * The services are created anew. After an update, canaries or an automatic rollback would run the version that was
- * replaced on the restored data.
+ * Returns a deploy that removes the services and creates them again. With an update instead, canaries or an automatic
+ * rollback would run the replaced version on the restored data.
  */
 function deployOf(moment: Moment, stack: string, { id, set, services, author }: StackOperation): StoreChange[] {
   const request = {
@@ -206,7 +216,7 @@ function deployOf(moment: Moment, stack: string, { id, set, services, author }: 
       sources: null,
       convert_folders: [],
       set_variables: [],
-      // The request has had the consent, and the data has been replaced since.
+      // The user has consented with the restore request, and the data has been replaced since then.
       accept_older_data: clusterLevel(moment.view) >= WRITE_RECORDS_LEVEL,
     },
     follows: lastRequested(moment.view.stackRevisions.byStack(stack))?.request_id ?? '',
@@ -226,7 +236,8 @@ function deployOf(moment: Moment, stack: string, { id, set, services, author }: 
     const { run_skipped = false, stopped = false } = services.find(({ spec }) => spec.name === step.service) ?? {};
     return { ...step, run_skipped, stopped, dependents: [] };
   });
-  // A new service is stopped if all others of its stack are.
+  // Removals come first and stopped services last, since a new service is created stopped if all others in its stack
+  // are.
   steps.sort((a, b) => Number(b.removes) - Number(a.removes) || Number(a.stopped) - Number(b.stopped));
   const revision = { ...asked, steps, confinements: confinementsOf(services) };
   return changes.map((change) => (change.object === asked ? write('create', revision) : change));

@@ -1,4 +1,6 @@
-/** When the backup of a stack and the test of its restore are due, and when its record goes. Pure. */
+/**
+ * Decides when a stack's scheduled backup and restore test are due, and when its `StackBackup` record is deleted. Pure.
+ */
 import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { rehearsalOf, stackPolicyOf } from '../../../model/stack/backup.js';
@@ -12,7 +14,7 @@ import { beginning, recordOf, withStatus, written } from './record.js';
 
 export interface ScheduleDecision {
   changes?: StoreChange[];
-  /** The decision may change after this time without any event. */
+  /** Decide again after this delay, even if no event occurs. */
   wait?: Millis | undefined;
 }
 
@@ -29,7 +31,7 @@ export function followSchedules(context: Context, stack: string): ScheduleDecisi
       ? { wait: waitFor(until, now) }
       : { changes: [{ action: 'remove', kind: 'stack_backup', object: record }] };
   }
-  // Nothing changes in a stopped stack, and its backup stays due until the start.
+  // The data of a stopped stack does not change, so its backup stays due until the stack is started.
   const backup = services.every(({ stopped }) => stopped) ? {} : followBackups(context, record, policy);
   const test = backup.changes ? backup : followTests(context, record, policy);
   const wait = Math.min(backup.wait ?? Infinity, test.wait ?? Infinity);
@@ -51,7 +53,7 @@ function followBackups(
   return { changes: beginning({ view, now }, runAt <= now ? handled : record, 'scheduled backup', input) };
 }
 
-/** The first test follows the first set. */
+/** The first test runs right after the first successful backup. */
 function followTests({ view, now, newId }: Context, record: StackBackup, policy: StackBackupPolicy): ScheduleDecision {
   const { test_turn, untested_since, last_good_at } = record.status;
   if (policy.test_schedule === '' || last_good_at === '') return {};

@@ -1,6 +1,7 @@
 /**
- * Seals the manifest of a set with the target's recovery key. Workers can read and write the target. So this keeps the
- * secrets from them, and keeps them from forging services that a restore would start.
+ * Encrypts and authenticates (seals) the manifest of a backup set with the target's recovery key, which no worker gets.
+ * Workers can read and write the target, so this hides the secrets from them, and prevents them from forging services
+ * that a restore would start.
  */
 import { randomBytes, scrypt } from 'node:crypto';
 import { swarmError } from '../../../lib/errors.js';
@@ -18,7 +19,7 @@ const keyOf = (recoveryKey: string, salt: Uint8Array): Promise<Buffer> =>
     scrypt(recoveryKey, salt, SEAL_KEY_BYTES, COST, (error, key) => (error ? reject(error) : resolve(key))),
   );
 
-/** So tags cannot pass one set off as another. */
+/** Binds the manifest to the set's identity, so that forged tags cannot pass one set off as another. */
 const contextOf = ({ cluster_id, stack, id, time }: BackupSet): string =>
   `backup set 1 ${cluster_id} ${stack} ${id} ${time}`;
 
@@ -34,7 +35,7 @@ export async function sealManifest(manifest: SetManifest, recoveryKey: string): 
   throw swarmError('LIMIT_REACHED', { what: "the size of a backup set's services, secrets and configs", limit });
 }
 
-/** Throws SET_SEALED. */
+/** Tries each recovery key of the target. Throws SET_SEALED if none fits. */
 export async function openManifest(
   sealed: Buffer,
   set: BackupSet,

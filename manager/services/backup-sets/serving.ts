@@ -1,6 +1,7 @@
 /**
- * Chooses the version of each service that a set stores. After a failed release, the specifications name versions that
- * do not run, and a restore creates services without a history to fall back on. Pure.
+ * Chooses which version of each service a backup set stores. After a failed release, the current specifications name
+ * versions that do not run, and a restore creates services without a history to roll back to. So the set prefers the
+ * last working version. A version with the outcome `well` has run stably. Pure.
  */
 import { assessJob } from '../../../model/convergence/job.js';
 import { folderMountOf, withFolderVersions } from '../../../model/project/mounts.js';
@@ -26,9 +27,9 @@ import { observedOf, servicesOf } from '../deploys/stack.js';
 
 export interface ServingServices {
   services: Service[];
-  /** The revision that they come closest to. Undefined: the stack has none. */
+  /** The stack revision that best matches the chosen versions, or undefined if the stack has no revision. */
   revision: StackRevision | undefined;
-  /** Where they differ from the stack's specifications, or may not start. */
+  /** Warnings for services that differ from the stack's specifications, or may fail to start. */
   warnings: string[];
 }
 
@@ -36,19 +37,23 @@ interface Facts {
   view: StoreView;
   specs: readonly ServiceSpec[];
   volumes: readonly SetVolume[];
-  /** The stack's last good revision. */
+  /** The stack's last successful revision. */
   released: StackRevision | undefined;
-  /** Whether a later revision has not succeeded. */
+  /** Whether the stack's latest revision has not succeeded. */
   isUnfinished: boolean;
 }
 
+/**
+ * `present` stores the current version, `earlier` stores an earlier one, and `omitted` leaves the service out.
+ * `unproven` stores the current version with a warning.
+ */
 type Choice = { service: Service } & (
   | { kind: 'present' | 'omitted' }
   | { kind: 'earlier'; version: ServiceRevision }
   | { kind: 'unproven'; why: string }
 );
 
-/** `volumes`: those of the set. */
+/** `volumes` are the volumes in the set. */
 export function chooseServices(view: StoreView, stack: string, volumes: readonly SetVolume[]): ServingServices {
   const live = servicesOf(view, stack);
   const history = sinceRemoval(view.stackRevisions.byStack(stack));
@@ -56,7 +61,7 @@ export function chooseServices(view: StoreView, stack: string, volumes: readonly
   const isUnfinished = last !== undefined && last.state !== 'succeeded';
   const facts = { view, specs: live.map(({ spec }) => spec), volumes, released, isUnfinished };
   const all = live.map((service) => chooseVersion(facts, service));
-  // A set without services could not be restored.
+  // Never omit all services, since a set without services could not be restored.
   const choices = all.some(({ kind }) => kind !== 'omitted')
     ? all
     : live.map((service): Choice => ({ service, kind: 'unproven', why: NEVER_RAN }));
@@ -80,13 +85,15 @@ function chooseVersion(facts: Facts, service: Service): Choice {
   const { id, spec } = service;
   const history = view.serviceRevisions.byService(id);
   const present = history.at(-1);
-  // No task proves such a version, so only its deploy can speak against it.
+  // An idle service has no task that could prove its version, so only an unsuccessful deploy counts against that
+  // version.
   const isIdle = spec.schedule !== '' || wantsNoTasks(service);
   if (!present || present.outcome === 'well' || hasRun(facts, service) || (isIdle && !isUnfinished))
     return { service, kind: 'present' };
   const version = findWorkingVersion(facts, service, history);
   if (version) {
-    // Other settings, such as labels, take effect without a task.
+    // If the task template is the same, keep the current version: other settings, such as labels, take effect without a
+    // new task.
     const hasSameTasks = !runsOnce(facts, spec) && isSameTask(version.spec.task_template, spec.task_template);
     if (version === present || hasSameTasks) return { service, kind: 'present' };
     const why = whyUnrestorable(facts, spec, version.spec);
@@ -101,8 +108,8 @@ const runsOnce = ({ view, specs }: Facts, spec: ServiceSpec): boolean =>
   isJob(spec) || isSkippable(specs, spec, clusterLevel(view));
 
 /**
- * Prefers what the slots run. Their tasks need not run at this moment, since the backup has just stopped them. In a paused
- * update, some slots have the version that has failed.
+ * Prefers a version that the service's slots run. Their tasks may be stopped at this moment, since the backup has just
+ * stopped them. In a paused update, some slots have the failed version.
  */
 function findWorkingVersion(
   facts: Facts,
@@ -121,7 +128,10 @@ function findWorkingVersion(
   return lastGoodVersion(inSlots) ?? inSlots.findLast(hasStarted) ?? history.findLast(isProven);
 }
 
-/** Whether the data has the result of this version of a job or a migration, even if its service has failed since. */
+/**
+ * Whether this version of a job or migration has completed, so that the data contains its result, even if its service
+ * has failed since.
+ */
 function hasRun({ view, specs }: Facts, service: Service): boolean {
   if (service.run_skipped) return true;
   if (!isSkippable(specs, service.spec, clusterLevel(view))) return false;
@@ -130,7 +140,7 @@ function hasRun({ view, specs }: Facts, service: Service): boolean {
     : [...view.tasks.byService(service.id)].some((task) => isDone(task) && !isDirty(task, service, view));
 }
 
-/** Returns the names of the volumes whose dump or base backup needs a container of this service for its restore. */
+/** Returns the names of the volumes whose dump or base backup is restored by a container of this service. */
 const findLoadedVolumes = ({ volumes }: Facts, { name }: ServiceSpec): string[] =>
   volumes
     .filter(({ policy: { backup } }) => backup?.service === name && ['dump', 'postgres'].includes(backup.method))
@@ -162,14 +172,14 @@ function whyUnrestorable(facts: Facts, present: ServiceSpec, earlier: ServiceSpe
 function buildService(facts: Facts, choice: Choice): Service {
   const { service } = choice;
   const { id, stopped } = service;
-  // A release that has failed leaves its routes where they were.
+  // After a failed release, the earlier routes are still the ones that are served.
   const spec = { ...service.spec, routes: servedRoutes(service) };
   if (choice.kind !== 'earlier')
     return makeService({ id, spec, stopped, confinement: service.confinement, run_skipped: hasRun(facts, service) });
   const { version } = choice;
   return makeService({
     id,
-    // The served routes have their present rules, such as a password that the release has added.
+    // The served routes keep their current rules, such as a password that the release has added.
     spec: { ...restoredSpec(version.spec, spec), ...(service.former_routes?.are_served && { routes: spec.routes }) },
     stopped,
     confinement: version.confinement ?? service.confinement,
@@ -177,7 +187,10 @@ function buildService(facts: Facts, choice: Choice): Service {
   });
 }
 
-/** A folder whose new files still wait for their release gets the old ones, if one of its services does. */
+/**
+ * Chooses the version of each project folder. A folder whose new files still wait for their release gets its former
+ * files, if a service that mounts it gets an earlier version.
+ */
 function chooseFolders(view: StoreView, stack: string, choices: readonly Choice[]): FolderVersion[] {
   const isBehind = ({ volume }: FolderVersion): boolean =>
     choices.some(

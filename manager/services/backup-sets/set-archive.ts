@@ -1,4 +1,7 @@
-/** Reads the tar file of a set from its target. The manifest comes first, so a plan need not read the images. */
+/**
+ * Reads the tar file of a backup set from its target. The manifest is the first entry, so planning a restore need not
+ * download the images.
+ */
 import { once } from 'node:events';
 import { PassThrough } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
@@ -15,7 +18,10 @@ import { openManifest } from './seal.js';
 
 export const MANIFEST_FILE = 'manifest.sealed';
 
-/** The download ends with `use`. Throws SET_SEALED, STACK_RESTORE_IMPOSSIBLE, and the errors of the target. */
+/**
+ * Calls `use` with the decrypted manifest and the remaining entries. The download ends when `use` returns. Throws
+ * SET_SEALED, STACK_RESTORE_IMPOSSIBLE, and the errors of the target.
+ */
 export async function readSet<Result>(
   view: StoreView,
   caller: Caller,
@@ -29,7 +35,7 @@ export async function readSet<Result>(
     if (first.done || first.value.name !== MANIFEST_FILE || first.value.size > limits.set_manifest_bytes_max)
       throw impossible(`the backup set ${set.id} has no manifest`);
     const manifest = await openManifest(await buffer(first.value.content), set, resolveBackupTarget(view, set.target));
-    // This version would silently drop the options that it does not know.
+    // This version would silently drop options that it does not know.
     if (manifest.feature_level > clusterLevel(view))
       throw impossible(`a newer version of swarm-ts has made the backup set ${set.id}. Upgrade this cluster first`);
     return await use(withTargetNamed(manifest, set.target), entries);
@@ -65,7 +71,7 @@ async function* download(
   }
 }
 
-/** A new cluster may know the target by another name. */
+/** Replaces the target's name throughout the manifest, since a new cluster may know the target by another name. */
 function withTargetNamed(manifest: SetManifest, target: string): SetManifest {
   const renamed = <User extends { target: string } | null>(user: User): User =>
     user?.target === manifest.set.target ? { ...user, target } : user;

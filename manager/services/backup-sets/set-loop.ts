@@ -1,10 +1,10 @@
 /**
- * Requests the backups of stacks and their tests at their times, and carries out all operations on stacks.
+ * Starts the scheduled backups and restore tests of stacks, and runs all operations on stacks (backup, restore, test).
  *
- * - Owns: the records of stacks' backups.
- * - Watches: these; services with a top-level `x-backup`.
+ * - Owns: the `StackBackup` records.
+ * - Watches: these records; services whose stack file has a top-level `x-backup`.
  * - Writes: the operations of volumes. For a restore also networks, secrets, configs, `stopped`, and a revision.
- * - Never: has a timer or loads its procedures while no stack has the key.
+ * - Never: sets a timer or imports the procedures while no stack uses `x-backup`.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { STACK_LABEL } from '../../../model/labels.js';
@@ -14,14 +14,17 @@ import { newOperationId } from './record.js';
 import { followSchedules } from './schedule.js';
 import type { SetOptions } from './stack-run.js';
 
-/** The agent of a new leader needs a moment to connect to it. */
+/** The agent on a new leader's node needs a moment to connect to the leader. */
 const SETTLE: Millis = 10_000;
 const AFTER_RUN: Millis = 500;
 
-/** Its keys are names of stacks. */
+/** The loop's keys are stack names. */
 export class BackupSetLoop extends KeyedLoop<SetOptions> {
   readonly name = 'backup-sets';
-  /** What the job of each stack was started for. */
+  /**
+   * For each stack, the id and `cancelled` flag of the operation for which its job was started. A change restarts the
+   * job.
+   */
   readonly #purposes = new Map<string, string>();
 
   protected async reconcile(stack: string): Promise<void> {

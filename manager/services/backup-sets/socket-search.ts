@@ -1,4 +1,7 @@
-/** Asks the nodes whether the bind mounts of a set have sockets, before a copy gets them. */
+/**
+ * Asks the nodes whether the bind mounts in a backup set contain sockets, before an isolated copy of the stack mounts
+ * them. A socket could give the copy access to the original.
+ */
 import { messageOf, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
@@ -11,7 +14,10 @@ import { askNodes, type AskOptions } from '../../data/host-paths/ask.js';
 import type { Store } from '../../store/types.js';
 import { BIND_KINDS, bindMountsOf, type BindKind, type BindKinds } from './copy-binds.js';
 
-/** `stack`: the one that is written. A source with a template stays unknown. */
+/**
+ * `stack` is the stack that the restore writes. Returns nothing unless that is a copy. A source with a template stays
+ * `unknown`.
+ */
 export async function searchBinds(
   options: AskOptions & { store: Pick<Store, 'view'> },
   { set, services }: Pick<SetManifest, 'set' | 'services'>,
@@ -34,6 +40,7 @@ export async function searchBinds(
   return new Map(paths.map((path) => [path, worstAt(path)]));
 }
 
+/** The kind of a path before any search for sockets. Only folders that contain files need that search. */
 const BEFORE_SEARCH: Record<PathFinding['content'], BindKind> = {
   unknown: 'unknown',
   missing: 'missing',

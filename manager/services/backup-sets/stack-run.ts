@@ -1,4 +1,7 @@
-/** One leader's work on the operation of a stack: what its procedure may do to the store. */
+/**
+ * The context in which one leader runs a stack's operation (a backup, a restore or a restore test). The procedures
+ * read, advance and wait for the stored operation through it.
+ */
 import type { Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { newId } from '../../../lib/id.js';
@@ -17,19 +20,19 @@ export interface SetOptions extends LoopOptions {
   callNode: CallNode;
   cache: ImageCache;
   filesets: Pick<Filesets, 'disk' | 'fetch' | 'replicate'>;
-  /** Of this manager. */
+  /** The id of this manager's node. */
   nodeId: string;
 }
 
 export interface StackAssignment {
   stack: string;
-  /** Of the operation. */
+  /** The id of the operation. */
   id: string;
-  /** Aborted when that is cancelled, or this manager ceases to lead. */
+  /** Aborted when the operation is cancelled, or this manager loses leadership. */
   signal: AbortSignal;
 }
 
-/** One transaction. */
+/** The writes of one transaction. */
 interface Advance {
   operation?: Partial<StackOperation>;
   record?: Partial<StackBackup>;
@@ -54,7 +57,7 @@ export class StackRun {
   get record(): StackBackup {
     return recordOf(this.view, this.stack);
   }
-  /** As it is stored now. Throws CANCELLED after its end. */
+  /** The operation as it is stored now. Throws CANCELLED if it has ended. */
   get operation(): StackOperation {
     const { operation } = this.record;
     if (operation?.id === this.#id) return operation;
@@ -72,7 +75,10 @@ export class StackRun {
     return this.operation.phase === phase;
   }
 
-  /** The record is a part of each write, so none follows the end of the operation. */
+  /**
+   * Commits one transaction. It always includes the stack's record, so no write can succeed after the operation has
+   * ended.
+   */
   advance(decide: () => Advance): Promise<void> {
     return this.options.store.update((view) => {
       this.signal.throwIfAborted();
@@ -81,12 +87,15 @@ export class StackRun {
     });
   }
 
-  /** Waits until the store meets the condition, which must not throw. Returns false after `ms`. */
+  /** Waits until the store meets the condition, which must not throw. Returns false after `timeoutMs`. */
   until(isMet: () => boolean, ms?: Millis): Promise<boolean> {
     return untilStored({ ...this.options, signal: this.signal }, isMet, ms);
   }
 
-  /** Waits for the operation of the volumes, and returns its results in their order. Throws STACK_OPERATION_FAILED. */
+  /**
+   * Waits until the operations of all volumes have ended, and returns their results in the order of
+   * `operation.volumes`. Throws STACK_OPERATION_FAILED.
+   */
   async volumeResults(): Promise<VolumeOperation[]> {
     const { view, operation } = this;
     await this.until(() => volumesAtWork(view, operation).length === 0);

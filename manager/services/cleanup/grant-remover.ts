@@ -1,8 +1,9 @@
 /**
- * The grant remover: deletes links, sign-ins and certificates that have ended.
+ * The grant remover: deletes grants (the access rights of sign-in links, sign-ins and client certificates) that have
+ * expired or are no longer valid.
  *
- * - Owns: nothing. Every manager refuses such a grant, whether it is deleted or not.
- * - Watches: grants, and the cluster object, on which they depend.
+ * - Owns: nothing. Every manager rejects such a grant, whether it is deleted or not.
+ * - Watches: grants, and the cluster object, on which their validity depends.
  * - Writes: removals of grants.
  */
 import { timeLeft } from '../../../model/access/grants.js';

@@ -2,7 +2,7 @@
  * The network remover: deletes networks that a user removed while tasks were still in them.
  *
  * - Owns: nothing. It completes removals that NetworkApi has begun.
- * - Watches: networks with `pending_delete`, and what leaves them.
+ * - Watches: networks with `pending_delete`, and the services, tasks and containers that leave them.
  * - Writes: removals of networks.
  * - Never: removes a network that a task, a service or a container uses.
  */
@@ -23,7 +23,7 @@ export class NetworkRemover extends KeyedLoop {
       try {
         checkNetworkUnused(view, object, tasksLeftIn(view, object));
       } catch (error) {
-        // When the user leaves, the network is enqueued again.
+        // The network is enqueued again when whatever uses it leaves.
         if (hasCode(error, 'IN_USE') || hasCode(error, 'INGRESS_IN_USE')) return [];
         throw error;
       }
@@ -34,7 +34,7 @@ export class NetworkRemover extends KeyedLoop {
     for (const network of this.options.store.view.networks.values()) this.#enqueuePending(network);
   }
   protected readonly watches: Watches = {
-    // A service that was written together with the removal may be in the network.
+    // A service that was written concurrently with the removal may be attached to the network.
     service: ({ action }) => action !== 'create' && this.enqueueAll(),
     network: ({ object }) => this.#enqueueLeft([{ network_id: object.id }]),
     node: (event) =>

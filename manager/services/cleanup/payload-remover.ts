@@ -1,11 +1,12 @@
 /**
- * The payload remover: deletes secrets and configs that a user removed while an update could return to them, or tasks
- * had them. If a service returns to one, it gets its name back, unless another one has it.
+ * The payload remover: deletes secrets and configs (payloads) that a user removed while tasks still used them, or a
+ * rollback could still need them. Until then, such a payload is kept without a name. If a service rolls back to it, it
+ * gets its name back, unless another payload has taken the name.
  *
  * - Owns: nothing. It completes removals that PayloadApi has begun.
- * - Watches: services and tasks that begin or stop to use such a secret or config.
- * - Writes: removals and names of such secrets and configs.
- * - Never: removes one that a service or a task uses.
+ * - Watches: services and tasks that begin or stop using a removed payload.
+ * - Writes: the deletion of removed payloads, or their names.
+ * - Never: deletes a payload that a service or a task uses.
  */
 import { secretsOf, type SecretUser } from '../../../model/route/secrets.js';
 import { isJob } from '../../../model/service/mode.js';
@@ -41,7 +42,7 @@ export class PayloadRemover extends KeyedLoop {
     for (const payload of [...secrets.values(), ...configs.values()]) if (isRemoved(payload)) this.enqueue(payload.id);
   }
   protected readonly watches: Watches = {
-    // The last user may have left in the moment of the removal.
+    // The last service or task that used the payload may have gone at the same time as the removal.
     secret: ({ object }) => isRemoved(object) && this.enqueue(object.id),
     config: ({ object }) => isRemoved(object) && this.enqueue(object.id),
     task: (event) =>
@@ -66,8 +67,8 @@ function removed(view: StoreView, kind: PayloadKind, id: string): Secret | Confi
 }
 
 /**
- * Whether a service may soon return to its previous specification, with this object: for a moment after a change, it
- * has no update status yet.
+ * Whether a service may still roll back to a previous specification that uses the payload. Right after a change, the
+ * service has no update status yet.
  */
 const mayReturn = (view: StoreView, kind: PayloadKind, id: string): boolean =>
   [...view.services.values()].some(

@@ -1,10 +1,11 @@
 /**
- * Deletes the earlier values of stored variables.
+ * Deletes the earlier values of stored variables (values that the cluster keeps for a stack). Each value is stored as a
+ * secret.
  *
  * - Owns: which values are kept.
- * - Watches: the variables of stacks; removals of services, tasks and revisions that have values; restores.
- * - Writes: removals of the secrets with these values.
- * - Never: removes a present value, or a value that a service, a task, a revision or a restore has.
+ * - Watches: the variables of stacks; removals of services, tasks and revisions that refer to values; restores.
+ * - Writes: removals of the secrets that hold these values.
+ * - Never: removes a current value, or a value that a service, a task, a revision or a restore refers to.
  */
 import { isTerminal } from '../../../model/task/state.js';
 import { valueNameOf } from '../../../model/variables/names.js';
@@ -32,7 +33,7 @@ export class ValueRemover extends KeyedLoop {
   protected readonly watches: Watches = {
     variable_set: ({ object }) => this.enqueue(object.id),
     stack_backup: ({ action, object }) => (action === 'remove' || !stackActivityOf(object)) && this.enqueue(object.id),
-    // One transaction may not have had room for all.
+    // The last transaction may not have had room for all unused values.
     secret: ({ action, object }) => action === 'remove' && this.#enqueueOwner(object.spec.name),
     stack_revision: ({ action, object }) =>
       action === 'remove' && listNeededValueIds(object).length > 0 && this.enqueue(object.stack),

@@ -1,4 +1,8 @@
-/** What the store says about a deploy that converts folders of hosts to volumes. `converter.ts` copies them. Pure. */
+/**
+ * The store's side of a conversion: a deploy (`--convert-folders`) that copies folders of hosts (the originals) into
+ * volumes, and mounts the volumes instead. The services that use the originals are paused for the last pass of the
+ * copy, which `converter.ts` runs. Pure.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { someOf } from '../../../lib/some-of.js';
 import { assessStop } from '../../../model/convergence/stop.js';
@@ -22,7 +26,9 @@ const usersOf = (view: StoreView, revision: StackRevision): Service[] =>
 export const awaitsCopy = ({ state, conversion }: StackRevision): boolean =>
   state === 'applying' && conversion !== null && conversion.phase !== 'copied';
 
-/** Throws FOLDER_NOT_CONVERTIBLE if data would be replaced, or a service would go on with an original. */
+/**
+ * Throws FOLDER_NOT_CONVERTIBLE if existing data would be replaced, or a service would keep using an original folder.
+ */
 export function checkConversion(view: StoreView, revision: StackRevision): void {
   for (const folder of foldersOf(revision)) {
     const { path, volume } = folder;
@@ -43,22 +49,27 @@ export function checkConversion(view: StoreView, revision: StackRevision): void 
   }
 }
 
-/** Whether no task can use the originals. */
+/** Whether all services that mount the original folders have completely stopped. */
 export const isAtRest = (view: StoreView, revision: StackRevision): boolean =>
   usersOf(view, revision).every(
     (one) => one.stopped && assessStop(observedOf(view, [one.id]), one).phase === 'converged',
   );
 
+/** Whether a service that mounts an original folder is not stopped, although the conversion needs it paused. */
 export const isPauseBroken = (view: StoreView, revision: StackRevision): boolean =>
   usersOf(view, revision).some(({ stopped }) => !stopped);
 
 export const withConversion = (revision: StackRevision, change: Partial<FolderConversion>): StoreChange =>
   write('update', { ...revision, conversion: revision.conversion && { ...revision.conversion, ...change } });
 
-/** Stops the services that use the originals. The same transaction notes them, so that any leader starts them again. */
+/**
+ * Stops the services that use the originals. The same transaction records their names, so that any leader can start
+ * them again.
+ */
 export function pausing(view: StoreView, revision: StackRevision): StoreChange[] {
   const running = usersOf(view, revision).filter(({ stopped }) => !stopped);
-  // A new service is created stopped if all others are.
+  // Also record the services that the deploy adds, since a new service is created stopped if all others in its stack
+  // are.
   const added = running.length > 0 ? revision.steps.filter(({ service_id }) => service_id === '') : [];
   const paused = [
     ...(revision.conversion?.paused ?? []),
@@ -68,7 +79,10 @@ export function pausing(view: StoreView, revision: StackRevision): StoreChange[]
   return [withConversion(revision, { phase: 'pausing', paused }), ...running.map((one) => withStopped(one, true))];
 }
 
-/** Ends the pause, however the deploy has gone. The scheduler holds a service that has missed the commit. */
+/**
+ * Starts the paused services again, whatever the deploy's result. If a service has not been switched to its new volume,
+ * the scheduler holds back its tasks.
+ */
 export function resuming(view: StoreView, revision: StackRevision): StoreChange[] {
   const { state, stack, conversion } = revision;
   if (!conversion?.paused.length || (state === 'applying' && conversion.phase !== 'copying')) return [];
@@ -82,7 +96,10 @@ const withStopped = (service: Service, stopped: boolean): StoreChange => ({
   object: { ...service, stopped },
 });
 
-/** Returns the records of the new volumes, for the transaction of the first step. They keep tasks and plans with the data. */
+/**
+ * Returns the records of the new volumes, which the deploy's first step commits. They keep tasks and plans on the node
+ * with the data.
+ */
 export function conversionCommit(view: StoreView, revision: StackRevision): StoreChange[] {
   if (!revision.conversion || revision.steps_done > 0) return [];
   checkConversion(view, revision);

@@ -1,8 +1,10 @@
 /**
- * Has the nodes copy the folders that a deploy converts to volumes, and pauses their services for the last pass. A new
- * leader begins again.
+ * Runs the copying for a deploy that converts folders of hosts to volumes (`--convert-folders`). The nodes copy each
+ * folder into a staging volume in several passes, and the folder's services are paused for the last pass. A new leader
+ * starts over.
  *
- * Writes: the phase of the conversion, its pause, and the failure of the revision. Never: gives a service its volumes.
+ * - Writes: the phase of the conversion, its pause, and the failure of the revision.
+ * - Never: switches a service to its new volumes, which the deploy's steps do.
  */
 import { sleep } from '../../../lib/clock.js';
 import { cut } from '../../../lib/cut.js';
@@ -27,8 +29,8 @@ import { awaitsCopy, isAtRest, isPauseBroken, pausing, withConversion } from './
 import { ended, write } from './revision.js';
 
 /**
- * Tells the node that a data folder has had its first fill. Otherwise an empty one would get another owner, and one that
- * tasks have emptied would get the stale files of the original.
+ * Tells the node that a data folder has already been filled with the project's files. Otherwise an empty folder would
+ * get another owner, and a folder that tasks have emptied would get the stale files of the original.
  */
 const NO_PROJECT_FILES: MovedSeed = {
   digest: 'none',
@@ -129,7 +131,7 @@ export class FolderConverter {
     }
   }
 
-  /** A node that is away removes its staging volumes by itself. */
+  /** An unreachable node removes its staging volumes by itself. */
   async #tidy(): Promise<void> {
     const { jobs, callNode, log } = this.#options;
     for (const { node_id, volume } of this.#folders) {
@@ -149,7 +151,7 @@ export class FolderConverter {
       .flatMap(({ task_template }) => task_template.container_spec.project_mounts)
       .find(({ volume }) => volume === name);
   }
-  /** Undefined: the revision no longer waits for this copy. */
+  /** Returns the stored revision, or undefined if it no longer waits for this copy. */
   #stored(): StackRevision | undefined {
     const stored = this.#options.store.view.stackRevisions.get(this.#revision.id);
     return stored?.request_id === this.#revision.request_id && awaitsCopy(stored) ? stored : undefined;

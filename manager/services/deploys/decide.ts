@@ -1,4 +1,8 @@
-/** Decides the next write for a stack. Pure. */
+/**
+ * Decides the deployer's next write for a stack. A deploy is a stored revision that goes from `applying` (its steps are
+ * being written) through `converging` (its tasks are starting) to an end state. Between deploys, this also prunes the
+ * history, and watches the last release for faults. Pure.
+ */
 import { nanosToMillis, parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { cut } from '../../../lib/cut.js';
 import { SwarmError } from '../../../lib/errors.js';
@@ -20,20 +24,22 @@ import { routeMoves } from './route-moves.js';
 import { nextSteps, type Occasion } from './steps.js';
 import { watch } from './watch.js';
 
-/** Samples pass the store by, so nothing else causes the next decision. */
+/**
+ * Request metrics do not pass through the store, so no event triggers the next decision while a deploy waits for them.
+ */
 const LOOK_EVERY: Millis = 1_000;
 
 export interface Decision {
   changes: StoreChange[];
-  /** The decision may change at this time without any event. */
+  /** Decide again at this time, even if no event occurs. */
   again?: Millis | undefined;
-  /** The ids of services whose latest answers may end the deploy. */
+  /** The ids of the services for which the proxies' latest request counts may let the deploy end early. */
   asks?: string[] | undefined;
   /** The revision whose folders must be copied now. */
   converts?: StackRevision;
 }
 
-/** `finding`: about the last revision, if that is under way. */
+/** `observation` describes the stack's last revision, if that is in progress. */
 export function decide(occasion: Occasion & Evidence, stack: string, finding: Finding): Decision {
   const history = occasion.view.stackRevisions.byStack(stack);
   const last = history.at(-1);
@@ -76,7 +82,10 @@ export function decide(occasion: Occasion & Evidence, stack: string, finding: Fi
   }
 }
 
-/** All tasks run. The deploy ends when its visitors' answers leave no doubt, or have had enough time. */
+/**
+ * Decides while all tasks run. The deploy ends when the responses of its routes are conclusive, or when the wait for
+ * them times out.
+ */
 function settling(evidence: Evidence, stored: StackRevision, noted: StackRevision, end: End): Decision {
   const { now } = evidence;
   const revision = { ...noted, settled_at: noted.settled_at || rfc3339(now) };
@@ -92,13 +101,16 @@ function settling(evidence: Evidence, stored: StackRevision, noted: StackRevisio
   return { changes: ending(evidence, noted, { ...end, fault }) };
 }
 
-/** The leader sets the deadline, since it compares it with its own clock. After a hold, the time counts again. */
+/**
+ * The leader sets the deadline, since it compares it with its own clock. While canaries wait for a manual promotion
+ * there is no deadline, and afterwards the timeout starts again.
+ */
 function withDeadline({ now }: Moment, revision: StackRevision, isOnHold: boolean): StackRevision {
   if (revision.timeout === 0 || isOnHold === (revision.deadline === '')) return revision;
   return { ...revision, deadline: isOnHold ? '' : rfc3339(now + nanosToMillis(revision.timeout)) };
 }
 
-/** A failure and its rollback are one transaction, so no change of leader can part them. */
+/** A failure and its rollback are one transaction, so a change of leader cannot separate them. */
 function ending(moment: Moment, revision: StackRevision, end: End): StoreChange[] {
   const message = cut(end.message, limits.status_text_bytes_max);
   const over = ended(moment, revision, { ...end, message });

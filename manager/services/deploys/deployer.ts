@@ -1,13 +1,15 @@
 /**
- * Carries out the deploys of stacks, so that they do not depend on the command that began them.
+ * Runs the deploys of stacks on the leader, so that they do not depend on the command that began them. A deploy is
+ * stored as a revision of its stack.
  *
  * - Owns: the state, fault and folders of each stack's last revision; which revisions of stacks are kept.
- * - Watches: revisions of stacks; services, tasks and nodes while a revision is under way; removals in stacks;
- *   versions of services that fail or run well;
- *   by the clock, the tasks and answers of a release in its first minutes.
- * - Writes: services as a revision wants them, its progress and end, the revision of a rollback on failure, removals;
- *   the pause and the new volumes of a conversion; the former routes of services.
- * - Never: rolls back a rollback; undoes what a user has changed meanwhile; changes a volume, secret, config or network.
+ * - Watches: revisions of stacks; services, tasks and nodes while a revision is in progress; removals in stacks;
+ *   versions of services that fail or become stable; periodically, the tasks and HTTP error rates of a release in its
+ *   first minutes.
+ * - Writes: services as a revision specifies them; the revision's progress and result; the revision of an automatic
+ *   rollback; removals; the pause and the new volumes of a folder conversion; the former routes of services.
+ * - Never: rolls back a rollback; undoes what a user has changed meanwhile; changes a volume, secret, config or
+ *   network.
  */
 import { messageOf } from '../../../lib/errors.js';
 import { newId } from '../../../lib/id.js';
@@ -27,31 +29,33 @@ import { Observer, type Finding } from './observer.js';
 import type { AskProxies, LatestAnswers } from './proxies.js';
 import { servicesOf } from './stack.js';
 
-/** Each look goes through all tasks of the stack, and their events come in bursts. */
+/** Events are debounced, since they come in bursts and each check goes through all tasks of the stack. */
 const LOOK_MS = 200;
 
-/** That is often the last event of a deploy. */
+/** The end of a service's update is often the last event of a deploy, so it is not debounced. */
 const endsUpdate = (service: Service): boolean =>
   service.update_status?.reason_code === 'completed' || isOnlyWatched(service);
 
 export interface DeployerOptions extends LoopOptions {
-  /** Without it, a release is judged by its tasks alone. */
+  /** The request and error counts of the services' routes. Without them, a release is judged by its tasks alone. */
   answers?: RouteAnswers | undefined;
-  /** Without it, a deploy waits for the next samples. */
+  /** Queries the proxies for their latest counts. Without this, a deploy waits for the nodes' next samples. */
   askProxies?: AskProxies | undefined;
-  /** Without it, a deploy that converts folders does not begin. */
+  /** Without this, a deploy that converts folders does not begin. */
   callNode?: CallNode | undefined;
 }
 
 export class Deployer extends KeyedLoop<DeployerOptions> {
   readonly name = 'deployer';
-  /** By the stacks whose last revision is under way. */
+  /** One observer for each stack whose last revision is in progress. */
   readonly #observers = new Map<string, Observer>();
-  /** The proxies are asked once for each deploy. Undefined: they have not answered. */
+  /** The proxies are queried once for each deploy. An undefined value means that they have not responded. */
   readonly #latest = new WeakMap<Observer, LatestAnswers | undefined>();
-  /** By stack. It is not stored, like the answers that it is about. */
+  /** Keyed by stack. Only in memory, like the request counts to which it applies. */
   readonly #excuses = new Map<string, Excuses>();
-  /** The stacks with former routes. Their release may come to run after its deploy has failed. */
+  /**
+   * The stacks whose services have `former_routes`. Their release may still become healthy after its deploy has failed.
+   */
   readonly #moving = new Set<string>();
 
   protected async reconcile(stack: string): Promise<void> {
@@ -66,7 +70,7 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
     const known = { answers, latest, ...this.#noteExcuses(stack) };
     let decision: Decision = { changes: [] };
     await store.update((view) => {
-      // After a refused write, the finding is out of date.
+      // If the store has changed since, as after a rejected write, the observation is stale.
       decision =
         view.index === index
           ? decide({ view, now: clock.now(), ...known, newId: () => newId(random) }, stack, finding)
@@ -104,7 +108,7 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
     });
   }
 
-  /** Returns when errors of the stack last had another cause than its release. */
+  /** Records and returns when the stack's errors last had a cause other than its release. */
   #noteExcuses(stack: string): Excuses | undefined {
     const [view, now] = [this.options.store.view, this.options.clock.now()];
     const last = view.stackRevisions.byStack(stack).at(-1);

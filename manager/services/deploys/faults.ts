@@ -1,4 +1,8 @@
-/** Finds what speaks against a release whose tasks have all started. Pure, apart from reading the samples. */
+/**
+ * Finds faults of a release whose tasks have all started: tasks that crash, or routes that return more errors than
+ * before the deploy. "Answers" are the request and error counts of a service's routes, which the nodes report in
+ * periodic samples. Pure, apart from reading those samples.
+ */
 import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { slotOf } from '../../../model/convergence/observed.js';
@@ -33,32 +37,39 @@ import { serviceOf, servicesOf } from './stack.js';
 
 export interface Evidence extends Moment, Excuses {
   answers?: RouteAnswers | undefined;
-  /** What the proxies have said when they were asked about `servicesToAsk`. */
+  /** The counts that the proxies returned when they were queried for `listServicesToQuery`. */
   latest?: LatestAnswers | undefined;
 }
 
+/** When errors of a stack last had a cause other than its release. */
 export interface Excuses {
-  /** When `hasOtherCause` last held for the stack. The errors from before say nothing about a release. */
+  /** When `hasExternalCause` was last true for the stack. Earlier errors do not count against a release. */
   excusedAt?: Millis | undefined;
-  /** When `lacksService` last held for the stack. That excuses crashes too. */
+  /** When `isMissingService` was last true for the stack. Earlier errors and crashes do not count against a release. */
   lackedAt?: Millis | undefined;
 }
 
 export type Fault = NonNullable<StackRevision['fault']>;
 
-/** For how many periods errors must last. Later, when no command waits and more can go wrong, it takes more. */
+/**
+ * For how many sampling periods errors must last to be a fault. After the deploy the number is higher, since no command
+ * waits and more can go wrong.
+ */
 const LASTING = { inDeploy: 2, later: 6 };
-/** A task that has failed, and has no successor that runs after this time, is no passing failure. */
+/** A task's failure is not transient if the task has no successor after this time. */
 const COMEBACK_MS = 60_000;
 
-/** Returns the revision with the answers from before it, since they soon leave the memory. Undefined: not yet known. */
+/**
+ * Returns the revision with the counts from before its deploy (`answers_before`), which must be stored since they soon
+ * leave the leader's memory. Returns undefined if they are not known yet.
+ */
 export function withAnswersBefore(evidence: Evidence, revision: StackRevision): StackRevision | undefined {
   const { answers } = evidence;
   const routed = routedOf(evidence, revision);
   if (!answers || routed.length === 0 || revision.answers_before.length > 0) return revision;
   const began = parseTime(revision.created_at);
   if (answers.knownUntil() < began) return undefined;
-  // The errors of a release that was taken back must not excuse the next one.
+  // The errors of a release that was rolled back must not excuse the errors of the next release.
   const previous = evidence.view.stackRevisions
     .byStack(revision.stack)
     .findLast(({ cause, number }) => number < revision.number && cause !== 'found');
@@ -70,12 +81,16 @@ export function withAnswersBefore(evidence: Evidence, revision: StackRevision): 
   return answers_before.length > 0 ? { ...revision, answers_before } : revision;
 }
 
-/** Judges the answers at the end of a deploy. `open`: the next ones may still show a fault. */
+/**
+ * Judges the responses at the end of a deploy. Returns null if there is no fault, and `open` if later samples may still
+ * show one.
+ */
 export function firstAnswersOf(evidence: Evidence, revision: StackRevision): Fault | 'open' | null {
   const { answers } = evidence;
   const isVisited = ({ id }: Service): boolean =>
     answers?.ofService(id).some(({ stable, canary }) => stable.requests + canary.requests > 0) ?? false;
-  // The first visitors may be in no sample yet. That is worth a wait only if their errors would take the release back.
+  // The first requests may not be in a sample yet. Waiting for them is worthwhile only if their errors would cause a
+  // rollback.
   const isAtStake = (service: Service): boolean =>
     revision.rollback_on_failure && beforeOf(evidence, revision, service) !== undefined;
   if (!answers || !routedOf(evidence, revision).some((service) => isVisited(service) || isAtStake(service)))
@@ -85,7 +100,10 @@ export function firstAnswersOf(evidence: Evidence, revision: StackRevision): Fau
   return faultAmong(evidence, verdicts) ?? (verdicts.some(({ kind }) => kind === 'doubtful') ? 'open' : null);
 }
 
-/** Returns the ids of the services with routes. Undefined: a task has not run for long enough to show in the answers. */
+/**
+ * Returns the ids of the services with routes, or undefined if a task has not run for long enough to show in the
+ * counts.
+ */
 export function servicesToAsk(moment: Moment, revision: StackRevision): string[] | undefined {
   const { view, now } = moment;
   const isYoung = ({ status, running_since: since }: Task): boolean =>
@@ -96,7 +114,10 @@ export function servicesToAsk(moment: Moment, revision: StackRevision): string[]
   return tasks.some(isYoung) ? undefined : routedOf(moment, revision).map(({ id }) => id);
 }
 
-/** Only the samples can show a fault. They must reach back before the deploy, since the later watch compares with that. */
+/**
+ * Whether the proxies' latest counts raise no doubt. They can only end the wait; a fault needs the samples. The samples
+ * must already cover the time before the deploy, since that is the baseline for later checks.
+ */
 function isWellAlready(evidence: Evidence, revision: StackRevision): boolean {
   const { answers, latest } = evidence;
   if (!answers || answers.knownUntil() < parseTime(revision.created_at)) return false;
@@ -106,12 +127,12 @@ function isWellAlready(evidence: Evidence, revision: StackRevision): boolean {
   });
 }
 
-/** Judges a release after its deploy. */
+/** Looks for a fault of a release after its deploy has ended. */
 export function laterFaultOf(evidence: Evidence, revision: StackRevision): Fault | undefined {
   return crashOf(evidence, revision) ?? faultAmong(evidence, verdictsOf(evidence, revision, LASTING.later));
 }
 
-/** Whether a release with a fault has run well for a while. The cause was then outside of it. */
+/** Whether a release with a fault has since been stable for a while, which shows that the cause was external. */
 export function hasRecovered(evidence: Evidence, revision: StackRevision, fault: Fault): boolean {
   const { view, now, answers } = evidence;
   const service = serviceOf(view, revision.stack, fault.service);
@@ -121,7 +142,7 @@ export function hasRecovered(evidence: Evidence, revision: StackRevision, fault:
   return answersWell(periods, beforeOf(evidence, revision, service));
 }
 
-/** A change of any service may break those that have the routes. */
+/** Includes services that the deploy has not changed, since a change of any service may break those with routes. */
 function routedOf({ view }: Moment, { stack }: StackRevision): Service[] {
   if (clusterLevel(view) < FAULTS_LEVEL) return [];
   return servicesOf(view, stack).filter((service) => service.spec.routes.length > 0 && !wantsNoTasks(service));
@@ -141,7 +162,7 @@ function verdictsOf(evidence: Evidence, revision: StackRevision, lasting: number
   }));
 }
 
-/** A lost node or a stopped service explains errors better than the release. */
+/** Whether a lost node or a stopped service explains errors better than the release does. */
 export function hasOtherCause(view: StoreView, { stack, created_at }: StackRevision): boolean {
   const isLost = [...view.nodes.values()].some(
     ({ status }) => status.state === 'down' && status.down_since > created_at,
@@ -149,7 +170,7 @@ export function hasOtherCause(view: StoreView, { stack, created_at }: StackRevis
   return isLost || servicesOf(view, stack).some(({ stopped }) => stopped);
 }
 
-/** Whether the stack has lost a whole service since its deploy, by a cause that no rollback would end. */
+/** Whether the stack has lost a whole service since its deploy, for a reason that a rollback would not fix. */
 export function lacksService(
   { view, now }: Pick<Moment, 'view' | 'now'>,
   { stack, state, ended_at }: StackRevision,
@@ -161,6 +182,7 @@ export function lacksService(
   return state === 'succeeded' && servicesOf(view, stack).some(isAway);
 }
 
+/** Returns the service's counts from before the revision, or undefined if it had no routes to compare with. */
 function beforeOf({ view }: Moment, revision: StackRevision, { spec: { name } }: Service): Tally | undefined {
   const noted = revision.answers_before.find(({ service }) => service === name);
   if (noted) return { ...NO_REQUESTS, requests: noted.requests, errors: noted.errors };
@@ -199,11 +221,14 @@ function crashOf(
   return undefined;
 }
 
-/** All tasks of the release have started once. If one no longer does, its node lacks something, such as data or space. */
+/**
+ * A failure to start is not a crash: all tasks of the release have started once, so the node must lack something, such
+ * as data or space.
+ */
 const hasCrashed = (task: Task): boolean =>
   hasFailed(task) && task.status.state !== 'rejected' && taskReason(task.status) !== 'start_failed';
 
-/** Whether the restart policy has given the slot up. */
+/** Whether the restart policy has given up on the slot. */
 const staysDown = (last: Task, slot: readonly Task[], now: Millis): boolean =>
   last.desired_state !== 'remove' &&
   now >= parseTime(last.updated_at) + COMEBACK_MS &&

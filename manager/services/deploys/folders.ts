@@ -1,4 +1,8 @@
-/** Writes into revisions which files their writable folders want. Pure. */
+/**
+ * Decides which version of the project's files each writable project folder gets in a revision of a stack. A project
+ * folder is a volume that a deploy fills with files from the user's project; a digest identifies each version. If a
+ * release fails, its folders are reverted to the former files. Pure.
+ */
 import { rfc3339 } from '../../../lib/clock.js';
 import { someOf } from '../../../lib/some-of.js';
 import { FOLDER_VERSIONS_LEVEL } from '../../../model/features/table.js';
@@ -23,13 +27,13 @@ import type { StoreView } from '../../store/kinds.js';
 import { specOf } from './steps.js';
 
 interface Origin {
-  /** The revision that it returns to. */
+  /** The revision to which a rollback returns. */
   target?: StackRevision | undefined;
-  /** As in DeployStackRequest. */
+  /** The `lost_folders` of the DeployStackRequest. */
   lost?: readonly string[];
 }
 
-/** Returns a new revision with its folders. */
+/** Returns a new revision with the versions of its folders filled in. */
 export function withFolders(
   { view, now }: Moment,
   revision: StackRevision,
@@ -44,7 +48,7 @@ export function withFolders(
     const restored = target && foldersOf(target).find(({ volume }) => volume === own.volume);
     const { digest, is_data } = restored ?? (steps.length === 0 ? before : undefined) ?? own;
     if (!before || before.is_data || lost.includes(own.volume)) return { ...own, digest, is_data, is_first: true };
-    // Without old tasks, as after a restore, nothing needs the old files.
+    // If there are no old tasks, as after a restore, nothing needs the old files.
     const mayRevert = revision.cause === 'deployed' && steps.some(({ service_id }) => service_id !== '');
     const former = (!isSettled && before.former_digest) || before.digest;
     const { since, is_first } = digest === before.digest ? before : own;
@@ -61,7 +65,10 @@ export function changedFolders(view: StoreView, { stack, folders }: StackRevisio
   );
 }
 
-/** After a failed release, a service may name the new files already, while its tasks have started on the old ones. */
+/**
+ * Forces a restart of services whose specification already names the new files. After a failed release, their tasks may
+ * have started with the old files.
+ */
 function withRestarts(view: StoreView, revision: StackRevision): StackRevision {
   const changed = revision.cause === 'deployed' ? changedFolders(view, revision) : [];
   const steps = revision.steps.map((step) => {
@@ -74,9 +81,9 @@ function withRestarts(view: StoreView, revision: StackRevision): StackRevision {
 }
 
 /**
- * Returns a revision that has ended badly with the old files for each folder whose services have not taken the new ones.
- * Undefined: no folder changes. Those of other services stay, since their migrations have run. A folder whose
- * migration has passed at another try gets the new files again.
+ * For a failed or superseded revision, reverts each folder whose services have not adopted the new files. The folders
+ * of other services keep the new files, since their migrations have run. A reverted folder gets the new files again if
+ * a retry of its migration succeeds. Returns undefined if no folder changes.
  */
 export function withRevertedFolders(moment: Moment, revision: StackRevision): StackRevision | undefined {
   if (revision.state !== 'failed' && revision.state !== 'superseded') return undefined;
@@ -92,7 +99,8 @@ export function withRevertedFolders(moment: Moment, revision: StackRevision): St
   if (failed.length === 0) return undefined;
   const volumes = someOf(failed.map(({ volume }) => volume));
   const note = revision.rollback_on_failure ? '' : `. Tasks read the old project files in ${volumes} again`;
-  // A node's clock may be ahead, and a migration that has ended by now must not count as another try.
+  // Use the latest time, since a node's clock may be ahead, and a migration that has already ended must not count as a
+  // retry.
   const ends = failed
     .flatMap((folder) => migrationsOn(moment.view, revision, folder))
     .map(({ status }) => status.timestamp);
@@ -109,7 +117,7 @@ export function withRevertedFolders(moment: Moment, revision: StackRevision): St
 
 const waits = ({ update_status }: Service): boolean => (update_status?.awaited_services.length ?? 0) > 0;
 
-/** Whether another try of the migration has let the services through. They may then fail by themselves. */
+/** Whether a retry of the migration has succeeded and unblocked the services. They may still fail for other reasons. */
 const hasResumed = (view: StoreView, revision: StackRevision, folder: FolderVersion): boolean =>
   migrationsOn(view, revision, folder).some(
     ({ status }) => status.state === 'complete' && status.timestamp > folder.since,
@@ -117,7 +125,7 @@ const hasResumed = (view: StoreView, revision: StackRevision, folder: FolderVers
 
 function hasFailedIn(moment: Moment, revision: StackRevision, folder: FolderVersion): boolean {
   const { view } = moment;
-  // A migration may outlast the timeout of its deploy, and still succeed.
+  // A migration may run past the timeout of its deploy, and still succeed.
   const isMigrating = migrationsOn(view, revision, folder).some(({ status }) => status.state !== 'complete');
   return servicesWith(view, revision, folder).some((service) => {
     if (awaitsStep(revision, service)) return true;

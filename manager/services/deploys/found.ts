@@ -1,4 +1,7 @@
-/** Decides whether a stack's present state needs a revision before a deploy, so that it can be returned to. Pure. */
+/**
+ * A stack's services may have been changed outside of a deploy, so that no revision describes them. Before the next
+ * deploy, such a state is stored as a revision with the cause `found`, so that a rollback can return to it. Pure.
+ */
 import { parseTime, rfc3339 } from '../../../lib/clock.js';
 import { assess } from '../../../model/convergence/converge.js';
 import { hasSucceeded } from '../../../model/convergence/judge.js';
@@ -10,10 +13,16 @@ import type { Moment } from '../../rules/tasks/plan.js';
 import { confinementsOf } from './revision.js';
 import { observedOf, withLogin } from './stack.js';
 
-/** A version that fails some time after each start looks well at most moments. */
+/**
+ * A service is stable only if no task has failed for this long: a version that crashes some time after each start looks
+ * healthy most of the time.
+ */
 export const QUIET_MS = 300_000;
 
-/** Returns the content of a revision with the cause `found`, or undefined if the history has all that is needed. */
+/**
+ * Returns the content of a `found` revision for the live services, or undefined if the history already covers their
+ * state.
+ */
 export function foundState(
   moment: Moment,
   history: readonly StackRevision[],
@@ -28,7 +37,8 @@ export function foundState(
     .map(({ spec }) => spec.name);
   const [unwell] = unproven;
   if (last && isSameStack(last.services, services)) {
-    // A deploy that was given up may have come to run after all.
+    // The last revision already has this state. It needs another only if its deploy was abandoned, and the services
+    // have become stable after all.
     if (isUnderWay(last) || unwell || last.fault) return undefined;
   } else if (good && isMixOf(history.slice(history.indexOf(good)), services)) return undefined;
   return {
@@ -42,7 +52,7 @@ export function foundState(
   };
 }
 
-/** Whether these revisions explain the state: it is what deploys left that did not succeed. */
+/** Whether the state is a mix of these revisions, as left behind by deploys that did not succeed. */
 function isMixOf(revisions: readonly StackRevision[], specs: readonly ServiceSpec[]): boolean {
   const has = (all: readonly ServiceSpec[], name: string): boolean => all.some((spec) => spec.name === name);
   const missing = revisions[0]?.services.filter(({ name }) => !has(specs, name)) ?? [];

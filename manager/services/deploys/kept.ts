@@ -1,4 +1,4 @@
-/** Decides which revisions of a stack are kept. Pure. */
+/** Decides which revisions of a stack are kept, and which are deleted. Pure. */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { convertedBy } from '../../../model/host-paths/conversion.js';
@@ -13,10 +13,16 @@ import { servicesOf } from './stack.js';
 
 type History = readonly StackRevision[];
 
-/** Time enough for the command to read how its deploy has ended. */
+/**
+ * The history of a stack that has left nothing behind is kept this long, so that the command can read the result of its
+ * deploy.
+ */
 const TOLD_MS = 60_000;
 
-/** Returns the revisions that an unrecorded removal ends: one below feature level 17, or that of a test's copy. */
+/**
+ * Returns the revisions of a stack that was removed without a removal record, which happens below feature level 17 and
+ * for the copy of a restore test.
+ */
 export const forgottenOf = (view: StoreView, history: History): History =>
   isRemoved(view, history) ? history.slice(history.findLastIndex(isRemoval) + 1) : [];
 
@@ -29,17 +35,19 @@ function isRemoved(view: StoreView, history: History): boolean {
   return last.services.some(({ name }) => !neverMade.has(name));
 }
 
-/** Returns the revisions to remove. With `again`, there may be more at that time without any event. */
+/** Returns the revisions to delete. If `again` is set, there may be more at that time, even if no event occurs. */
 export function surplusOf({ view, now }: Moment, history: History): { surplus: History; again?: Millis } {
   const last = history.at(-1);
   if (!last) return { surplus: [] };
   const forgotten = forgottenOf(view, history);
   if (forgotten.length > 0) return { surplus: forgotten };
-  // A script that deploys and removes in a loop must neither push out the original, nor fill the store.
+  // Keep the first and the last removal: a script that deploys and removes in a loop must neither push out the original
+  // stack, nor fill the store.
   const removals = [history.find(isRemoval), history.findLast(isRemoval)].filter((one) => one !== undefined);
-  // A revision that is still watched may lose its place as the last good one.
+  // A revision that is still watched for faults may yet fail, so the good revision before it is kept.
   const good = lastGood(now < watchedUntil(last) ? history.slice(0, -1) : history);
-  // A conversion since then forbids the return to it.
+  // A later conversion of folders forbids a rollback to the good revision, so the revision with that conversion is kept
+  // too.
   const guardsGood = (revision: StackRevision): boolean =>
     good !== undefined && revision.number > good.number && convertedBy(revision).length > 0;
   const isNeeded = (revision: StackRevision): boolean =>
@@ -53,7 +61,10 @@ export function surplusOf({ view, now }: Moment, history: History): { surplus: H
   return until > now ? { surplus, again: until } : { surplus: history };
 }
 
-/** A first deploy that was rolled back leaves networks, secrets and configs. Its history stays as long as they do. */
+/**
+ * A first deploy that was rolled back leaves networks, secrets and configs behind. The stack's history is kept as long
+ * as they exist.
+ */
 function hasObjects({ services, networks, secrets, configs }: StoreView, stack: string): boolean {
   return [services, networks, secrets, configs].some((table) =>
     [...table.values()].some(({ spec }) => spec.labels[STACK_LABEL] === stack),

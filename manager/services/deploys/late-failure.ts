@@ -1,6 +1,7 @@
 /**
- * A deploy may succeed while the updates of its services still watch their tasks. If one of these is then paused or
- * rolled back, the deploy has failed after all, and no rollback may return to it. Pure.
+ * A deploy may succeed while the updates of its services are still monitoring their new tasks (`watched_services`). If
+ * such an update is then paused or rolled back, the deploy has failed after all, and no rollback may return to it.
+ * Pure.
  */
 import { parseTime } from '../../../lib/clock.js';
 import { cut } from '../../../lib/cut.js';
@@ -12,10 +13,14 @@ import type { StoreChange, StoreView } from '../../store/types.js';
 import { write } from './revision.js';
 import { serviceOf } from './stack.js';
 
-/** Returns the write for one such revision, since a transaction has room for few. */
+/**
+ * Returns the write that marks a succeeded revision as failed. Handles one revision per call, since few fit into a
+ * transaction.
+ */
 export function lateFailure(view: StoreView, history: readonly StackRevision[]): StoreChange | undefined {
   const last = history.at(-1);
-  // The target of its rollback was checked for the role of whoever has asked, and so must not change.
+  // The target of this deploy's automatic rollback was authorized for the requesting user's role, so it must not change
+  // now.
   if (last && isUnderWay(last) && last.rollback_on_failure && Object.keys(last.confinements).length > 0)
     return undefined;
   for (const revision of history) {
@@ -31,7 +36,7 @@ export function lateFailure(view: StoreView, history: readonly StackRevision[]):
 function failureOf(view: StoreView, revision: StackRevision, name: string): string | undefined {
   const service = serviceOf(view, revision.stack, name);
   if (!service) return undefined;
-  // A version that has completed its update is `well` for good.
+  // A version that has completed its update keeps the outcome `well` permanently.
   const version = view.serviceRevisions.byService(service.id).findLast((one) => one.created_at <= revision.ended_at);
   if (version?.outcome !== 'failed' || !hasTasks(revision, version.spec)) return undefined;
   const { state = 'none', message = '' } = service.update_status ?? {};
@@ -40,8 +45,8 @@ function failureOf(view: StoreView, revision: StackRevision, name: string): stri
 }
 
 /**
- * Returns the revision for whose watch the last one waits. New tasks would end that watch, and a bad release would
- * remain as the one to roll back to. A rollback never waits.
+ * Returns the earlier revision whose monitoring must end before the latest deploy may begin. New tasks would end that
+ * monitoring, and a bad release would remain the target for rollbacks. A rollback never waits.
  */
 export function awaitedWatch({ view, now }: Moment, history: readonly StackRevision[]): StackRevision | undefined {
   const last = history.at(-1);

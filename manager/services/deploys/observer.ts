@@ -1,6 +1,7 @@
 /**
- * Follows the services that a revision has changed so far, and finds out how it goes. It remembers since when they have
- * been steady, and when they last made progress. A new leader counts both from the start, which only delays the end.
+ * Observes the services that a stack's revision has changed so far, to determine the result of its deploy. The observer
+ * remembers since when they have been steady, and when they last made progress. A new leader restarts both timers,
+ * which only delays the result.
  */
 import { millisToNanos, parseTime, type Clock, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -18,16 +19,17 @@ import { observedOf, serviceOf } from './stack.js';
 import { specOf } from './steps.js';
 
 export interface Finding {
+  /** The result, once the deploy has ended. */
   end?: End;
-  /** Nothing happens until a user promotes canaries. */
+  /** Whether the deploy only waits for a user to promote canaries. */
   isOnHold?: boolean;
-  /** The names of services whose update is not over. */
+  /** The names of the services whose update has not finished. */
   unsettled?: ReadonlySet<string>;
-  /** The finding may change after this time without any event. */
+  /** Observe again after this delay, even if no event occurs. */
   againMs?: Millis;
 }
 
-/** A service with its verdict. */
+/** A service with the verdict on its convergence. */
 interface Judged {
   service: Service;
   verdict: Verdict;
@@ -47,7 +49,7 @@ export class Observer {
     this.#progress = { tasks: 0, at: clock.monotonic() };
   }
 
-  /** Further steps change further services, and need a new observer. */
+  /** False once the revision has taken further steps: they change more services, which needs a new observer. */
   follows({ id, steps_done }: StackRevision): boolean {
     return id === this.#subject.id && steps_done === this.#subject.steps_done;
   }
@@ -77,7 +79,8 @@ export class Observer {
       services.flatMap((service, at) => (all[at] ? [{ service, verdict: all[at] }] : []));
     const judged = paired(verdicts);
     const isOver = revision.state === 'converging' && (this.#steadyAt ?? Infinity) <= now;
-    // Each further moment would bring more users to a version that is going to be taken back.
+    // With an automatic rollback, report a failure at once: any delay sends more users to a version that will be rolled
+    // back.
     const failure = isOver || revision.rollback_on_failure ? failureOf(judged, revision) : undefined;
     if (failure) return { end: failure };
     const open = judged.filter(({ verdict }) => verdict.phase === 'waiting' || awaitsPromotion(verdict));
@@ -92,7 +95,7 @@ export class Observer {
     return { isOnHold, unsettled, ...(waits.length > 0 && { againMs: Math.min(...waits) }) };
   }
 
-  /** Progress is more tasks than ever before, or a wait that the services' own settings ask for. */
+  /** Progress means more running tasks than ever before, or a wait that the services' own settings require. */
   #noteProgress(verdicts: readonly Verdict[], isSettled: boolean): void {
     const tasks = verdicts.reduce((sum, { running }) => sum + running, 0);
     const isPausing = isSettled || verdicts.some(({ pause }) => pause !== undefined);
@@ -111,7 +114,10 @@ export class Observer {
   }
 }
 
-/** A version that has not run at all must not become the one that rollbacks return to. */
+/**
+ * If all services are stopped, the result is `untried`: a version that has never run must not become the target for
+ * rollbacks.
+ */
 function goodEndOf(services: readonly Service[]): End {
   const names = services.filter(({ stopped }) => stopped).map(({ spec }) => spec.name);
   const watched_services = services.filter(isOnlyWatched).map(({ spec }) => spec.name);
@@ -122,13 +128,16 @@ function goodEndOf(services: readonly Service[]): End {
 
 const awaitsPromotion = ({ phase }: Verdict): boolean => phase === 'awaits_promotion';
 
-/** Whether the service has left the revision's version by a rollback of its own, or by that of a user. */
+/** Whether the service was rolled back from the revision's version, automatically or by a user. */
 const hasGoneBack = ({ spec, update_status }: Service, revision: StackRevision): boolean =>
   revision.cause === 'deployed' &&
   (update_status?.state.startsWith('rollback_') ?? false) &&
   !hasVersion(revision.services, spec);
 
-/** Returns what a user has done to the revision's services meanwhile. The leader does not work against users. */
+/**
+ * Describes how a user has changed or removed a service of the revision meanwhile, if so. The user's change takes
+ * precedence over the deploy.
+ */
 export function interferenceWith(view: StoreView, revision: StackRevision): string | undefined {
   for (const [at, step] of revision.steps.entries()) {
     const isDone = at < revision.steps_done;
@@ -142,13 +151,13 @@ export function interferenceWith(view: StoreView, revision: StackRevision): stri
   return undefined;
 }
 
-/** Names the first service that has failed. Services come after those that they depend on, so it is the cause. */
+/** Reports the first failed service. Services are ordered after their dependencies, so the first is the root cause. */
 function failureOf(judged: readonly Judged[], revision: StackRevision): End | undefined {
   const culprit = judged.find(({ service, verdict }) => verdict.phase === 'failed' || hasGoneBack(service, revision));
   return culprit && { state: 'failed', message: `service ${culprit.service.spec.name}: ${causeOf(culprit, revision)}` };
 }
 
-/** Leaves out the advice of a verdict, which is soon out of date. */
+/** Omits the verdict's advice, which would soon be outdated. */
 function causeOf({ service, verdict }: Judged, revision: StackRevision): string {
   const status = service.update_status?.message ?? '';
   if (hasGoneBack(service, revision)) return `it was rolled back (${status})`;

@@ -1,14 +1,17 @@
-/** Asks the proxies for their latest answers, so that a good deploy need not wait for their next samples. */
+/**
+ * Queries the nodes' reverse proxies for their latest request and error counts, so that a healthy deploy need not wait
+ * for the nodes' next samples.
+ */
 import { limits } from '../../../lib/limits.js';
 import { runsProxy } from '../../../model/route/settings.js';
 import { addTallies, NO_REQUESTS, type Tally } from '../../../model/usage/requests.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { StoreView } from '../../store/types.js';
 
-/** The requests of the last 10 to 20 seconds on all nodes, by the service's id. */
+/** The counts of the last 10 to 20 seconds, summed over all nodes, by service id. */
 export type LatestAnswers = ReadonlyMap<string, Tally>;
 
-/** Rejects if a node does not answer. Undefined: there are too many to ask. */
+/** Rejects if a node does not respond. Returns undefined if there are too many nodes to query. */
 export type AskProxies = (serviceIds: string[], signal: AbortSignal) => Promise<LatestAnswers | undefined>;
 
 export function askProxies(view: StoreView, callNode: CallNode): AskProxies {

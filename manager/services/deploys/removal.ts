@@ -1,4 +1,8 @@
-/** Records the removal of a stack as a revision without services, and lets a rollback undo it. Pure. */
+/**
+ * Records the removal of a stack as a revision without services, so that a rollback can undo it. Clients remove a stack
+ * service by service, so each removed service is kept as a `RemovedObject`, and the last removal writes the revision.
+ * Pure.
+ */
 import { rfc3339 } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { REMOVALS_LEVEL } from '../../../model/features/table.js';
@@ -16,14 +20,18 @@ import { ended, revisionOf, write } from './revision.js';
 import { loginsFor } from './rollback.js';
 import { servicesOf, withLogin } from './stack.js';
 
-/** Returns the transaction in which a user removes a service. That of a stack's last service records the removal. */
+/**
+ * Returns the transaction that removes a service for a user. For the last service of a stack, it also records the
+ * stack's removal.
+ */
 export function serviceRemoval(moment: Moment, object: Service, author: string): StoreChange[] {
   const { view } = moment;
   const { id, spec, stopped, confinement } = object;
   const stack = spec.labels[STACK_LABEL] ?? '';
   const removal: StoreChange = { action: 'remove', kind: 'service', object };
   if (stack === '' || clusterLevel(view) < REMOVALS_LEVEL) return [removal];
-  // The leader may scale a service or begin a run in the middle of a removal.
+  // The leader may autoscale a service or start a scheduled run while its stack is being removed, which must not count
+  // as a user's change.
   const changesItself = spec.autoscale !== null || spec.schedule !== '';
   const { spec_version } = changesItself ? (view.serviceRevisions.byService(id).at(-1) ?? object) : object;
   const content = {
@@ -35,7 +43,10 @@ export function serviceRemoval(moment: Moment, object: Service, author: string):
   return [removal, ...(record.length > 0 ? record : keeping(view, content))];
 }
 
-/** If the last services were removed at the same time, or a deploy was under way, none of the requests has recorded it. */
+/**
+ * Records a stack's removal that no request has recorded, because its last services were removed concurrently or a
+ * deploy was in progress.
+ */
 export function missingRecord(moment: Moment, stack: string): StoreChange[] {
   const removed = unrecordedServices(moment.view, stack);
   return removed.length === 0 || hasStack(moment.view, stack) ? [] : recordOf(moment, stack, removed, '');
@@ -48,7 +59,7 @@ function recordOf(moment: Moment, stack: string, removed: readonly Removed[], au
   const stored = view.stackRevisions.byStack(stack);
   const last = stored.at(-1);
   if (last?.state === 'applying') return [];
-  // The stack has gone on without the services that were removed before its last change.
+  // Services that were removed before the stack's last change are not part of this removal.
   const changedAt = Math.max(...removed.map(({ service }) => service.spec_version.index));
   const services = removed.filter(({ version }) => version.index > changedAt).map(({ service }) => service);
   const history = sinceRemoval(stored);
@@ -86,7 +97,10 @@ function recordOf(moment: Moment, stack: string, removed: readonly Removed[], au
   return [...before, ...[...found, record].map((one) => write('create', one))];
 }
 
-/** Completes a rollback to a time before a removal with what no plan has. Other revisions stay as they are. */
+/**
+ * If a rollback returns to a time before the stack's removal, adds what the plan lacks: the registry logins, and which
+ * services were stopped. Other revisions are returned unchanged.
+ */
 export function undoing(history: readonly StackRevision[], rollback: StackRevision): StackRevision {
   const record = removalAfter(history, rollback.restores);
   if (!record?.removal) return rollback;
@@ -96,7 +110,7 @@ export function undoing(history: readonly StackRevision[], rollback: StackRevisi
     rollback,
     served.map((spec) => ({ spec: withLogin(spec, record.logins[spec.name] ?? '') })),
   );
-  // A new service is stopped if all others of its stack are, so the stopped ones come last.
+  // Stopped services come last, since a new service is created stopped if all others in its stack are.
   const steps = rollback.steps
     .map((step) => ({ ...step, stopped: step.service_id === '' && removal.stopped.includes(step.service) }))
     .sort((a, b) => Number(a.stopped) - Number(b.stopped));

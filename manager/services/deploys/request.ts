@@ -1,4 +1,4 @@
-/** Turns the request for a deploy into a revision. Storing it is the point from which the leader carries it out. Pure. */
+/** Turns a deploy request into a revision of the stack. Once that is stored, the leader runs the deploy. Pure. */
 import { cut } from '../../../lib/cut.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -44,17 +44,17 @@ import { findRestoredValues, recordDeployedValues, withUpdatedReferences, type V
 export interface Acceptance {
   /** Empty if the request needs no revision. */
   changes: StoreChange[];
-  /** What the request asks for, whether it is stored or not. */
+  /** The revision that the request describes, even if it is not stored. */
   asked: StackRevision;
 }
 
 interface Asker {
   author: string;
-  /** Undefined: an administrator without a name. */
+  /** The user's grant. Undefined for an administrator without a named grant. */
   holder?: Holder | undefined;
 }
 
-/** Throws DEPLOY_OVERTAKEN, OLDER_DATA, STACK_TOO_LARGE, OUT_OF_DATE, and the refusals of specifications. */
+/** Throws DEPLOY_OVERTAKEN, OLDER_DATA, STACK_TOO_LARGE, OUT_OF_DATE, and the validation errors of specifications. */
 export function accept(
   before: Moment,
   request: DeployStackRequest,
@@ -119,7 +119,8 @@ export function accept(
       request.remove_services,
     );
   const target = rollback_on_failure ? rollbackTarget([...history, ...found, plain]) : undefined;
-  // A deploy that this one supersedes may have removed a service already.
+  // Inherit the logins that a superseded deploy has saved for its rollback, since it may have removed a service
+  // already.
   const inherited = target && target === rollbackTarget(history) ? last?.former_logins : {};
   const asked = undoing(history, {
     ...plain,
@@ -191,12 +192,16 @@ function planWork(
   return { removed, changed };
 }
 
-/** A request that changes no service may still change what happens to the last deploy. */
+/**
+ * Whether the request needs a new revision. Even if it changes no service, it may change what happens to the last
+ * deploy.
+ */
 function isNeeded(moment: Moment, asked: StackRevision, last: StackRevision | undefined): boolean {
   if (asked.steps.some((step) => isChange(moment, asked, step))) return true;
   if (changedFolders(moment.view, asked).length > 0) return true;
   if (!last || last.state === 'succeeded') return false;
-  // The cause of a failure may be gone. Only a new revision can succeed, and end the problem in `swarm status`.
+  // The cause of the last failure may be gone. Only a new revision can succeed, and clear the problem in `swarm
+  // status`.
   if (!isUnderWay(last)) return true;
   const asksMore =
     (asked.rollback_on_failure && !last.rollback_on_failure) ||

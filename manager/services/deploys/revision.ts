@@ -1,4 +1,7 @@
-/** Makes the revisions of a stack, and ends them. Pure. */
+/**
+ * Creates and ends the revisions of a stack. A revision stores one deploy: the specifications of all services, and one
+ * step for each service to remove, create or update. Pure.
+ */
 import { nanosToMillis, parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { portGivers, type Changed } from '../../../model/stack/port-order.js';
@@ -10,7 +13,7 @@ import { withLogin } from './stack.js';
 
 export type Step = StackRevision['steps'][number];
 
-/** What a deploy does, each list in its order. */
+/** The services that a deploy removes and changes, each list in the order of execution. */
 export interface Work {
   removed: readonly Service[];
   changed: readonly (Changed & Partial<Pick<Step, 'keeps_replicas' | 'forces' | 'run_skipped'>>)[];
@@ -19,7 +22,7 @@ export interface Work {
 export const revisionOf = (stack: string, number: number, more: Partial<StackRevision>): StackRevision =>
   makeStackRevision({ id: `${stack}.${number}`, stack, number, ...more });
 
-/** Returns the parts of a revision that describe the work. `live`: all services of the stack. */
+/** Returns the fields of a revision that describe the work. `liveServices` are all current services of the stack. */
 export function contentOf(
   { removed, changed }: Work,
   live: readonly Service[],
@@ -48,7 +51,8 @@ export function contentOf(
       dependents: dependents.map((one) => one.id),
     };
   });
-  // A rollback is never rolled back, so it keeps no ports.
+  // `port_givers` are services that give up a port to this service, and keep it while their update may be rolled back.
+  // A rollback is never rolled back, so it has none.
   const givers = portGivers(cause === 'deployed' ? changed : []);
   const changes = changed.map(
     ({ current, spec: { name }, keeps_replicas = false, forces = false, run_skipped = false }): Step => ({
@@ -68,9 +72,11 @@ export function contentOf(
   return { cause, state: 'applying', services, steps, confinements: confinementsOf(untouched) };
 }
 
+/** Returns, by service name, the restrictions under which a user with the role `deploy` has deployed each service. */
 export const confinementsOf = (services: readonly Service[]): StackRevision['confinements'] =>
   Object.fromEntries(services.flatMap(({ spec, confinement }) => (confinement ? [[spec.name, confinement]] : [])));
 
+/** The result of a deploy. */
 export interface End extends Partial<Pick<StackRevision, 'fault' | 'watched_services'>> {
   state: 'succeeded' | 'failed' | 'superseded' | 'untried';
   message: string;
@@ -85,7 +91,7 @@ export const ended = ({ now }: Moment, revision: StackRevision, end: End): Stack
   former_logins: end.state === 'succeeded' && revision.rollback_within > 0 ? revision.former_logins : {},
 });
 
-/** Returns until when a failure counts against a revision that has succeeded. */
+/** Returns the time until which a failure still counts against a revision that has succeeded. */
 export function watchedUntil({ state, cause, ended_at, rollback_within }: StackRevision): Millis {
   if (state !== 'succeeded' || cause === 'found') return -Infinity;
   return parseTime(ended_at) + Math.max(limits.release_watch_ms, nanosToMillis(rollback_within));

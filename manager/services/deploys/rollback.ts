@@ -1,4 +1,4 @@
-/** Makes the revision that undoes a failed deploy. Pure. */
+/** Creates the revision that automatically rolls back a failed deploy. Pure. */
 import { SwarmError } from '../../../lib/errors.js';
 import { rollbackTarget } from '../../../model/revision/stack-history.js';
 import { withLoginOf } from '../../../model/revision/version.js';
@@ -17,14 +17,17 @@ import { loginOf, serviceOf, servicesOf } from './stack.js';
 import { isChange, specOf } from './steps.js';
 import { findRestoredValues } from './variables.js';
 
-/** `failed`: the last revision of its stack, still with its logins. A rollback that is impossible has ended at once. */
+/**
+ * `failed` is the stack's last revision, still with its registry logins. If the rollback is impossible, the returned
+ * revision has already failed.
+ */
 export function rollbackOf(moment: Moment, failed: StackRevision): StackRevision {
   const { stack } = failed;
   const history = moment.view.stackRevisions.byStack(stack);
   const target = rollbackTarget(history);
   const wanted = target?.services ?? [];
   const live = servicesOf(moment.view, stack);
-  // No update changes the mode, so such a service is created again.
+  // An update cannot change the mode, so a service with another mode is removed and created again.
   const isSame = (a: ServiceSpec, b: ServiceSpec): boolean => a.name === b.name && modeOf(a) === modeOf(b);
   const removed = dependentsFirst(live.filter((service) => !wanted.some((spec) => isSame(spec, service.spec))));
   const changed = wanted.map((spec) => {
@@ -47,7 +50,7 @@ export function rollbackOf(moment: Moment, failed: StackRevision): StackRevision
       removed.map(({ spec }) => spec.name),
     );
     const content = contentOf({ removed, changed: inDeployOrder(changed) }, live, 'rolled_back');
-    // Who has caused the failed deploy has caused the way back too.
+    // The rollback is attributed to the user of the failed deploy, so it has the same restrictions (confinements).
     const confinements = { ...target?.confinements, ...failed.confinements };
     const revision = { ...blank, ...content, confinements, logins: failed.former_logins };
     checkObjectsExist(moment, revision);
@@ -61,7 +64,7 @@ export function rollbackOf(moment: Moment, failed: StackRevision): StackRevision
   }
 }
 
-/** Throws if a service that the revision changes needs a secret, config or network that is gone. */
+/** Throws if a service that the revision changes needs a secret, config or network that no longer exists. */
 export function checkObjectsExist(moment: Moment, revision: StackRevision): void {
   const { view } = moment;
   for (const step of revision.steps) {
@@ -75,7 +78,10 @@ export function checkObjectsExist(moment: Moment, revision: StackRevision): void
   }
 }
 
-/** Returns the logins of `live` that fit the images of `target`. A deploy may remove or replace them. */
+/**
+ * Returns the registry logins of `liveServices` that apply to the images of `target`. They are saved because a deploy
+ * may remove or replace them.
+ */
 export function loginsFor(
   target: StackRevision | undefined,
   live: readonly Pick<Service, 'spec'>[],

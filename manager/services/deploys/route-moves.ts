@@ -1,6 +1,7 @@
 /**
- * A deploy that takes an address from a service moves all its routes together, once its new tasks run. So a failed
- * release leaves the site where it was. Pure.
+ * Delays route changes until a release works. If a deploy takes an address (a host and path) away from a service, the
+ * stack's services keep serving their `former_routes` until the new tasks run, and then all routes switch together. So
+ * a failed release leaves the site as it was. Pure.
  */
 import { hasDefault } from '../../../model/defaults.js';
 import { FORMER_ROUTES_LEVEL } from '../../../model/features/table.js';
@@ -22,7 +23,10 @@ import type { StoreChange } from '../../store/types.js';
 import type { Work } from './revision.js';
 import { servicesOf } from './stack.js';
 
-/** Returns `StackRevision.routes_await` for a deploy. `last`: the revision before. */
+/**
+ * Returns `StackRevision.routes_await` for a deploy: the services that must run before the routes switch. `last` is the
+ * previous revision.
+ */
 export function awaitedByRoutes(view: StoreView, { changed }: Work, last: StackRevision | undefined): string[] {
   const cluster = view.cluster();
   if (!cluster || clusterLevel(view) < FORMER_ROUTES_LEVEL || !hasDefault(cluster, 'routes_await_release')) return [];
@@ -30,7 +34,8 @@ export function awaitedByRoutes(view: StoreView, { changed }: Work, last: StackR
     ({ current, spec }) =>
       current && !current.stopped && servedRoutes(current).some((route) => !successorOf(route, spec)),
   );
-  // A service that replaces the proxies cannot start before their last route is gone.
+  // A service that takes over the proxies' ports cannot start until the last route is gone, so the routes must not wait
+  // for it.
   if (!moves || changed.some(({ spec }) => spec.endpoint_spec?.ports.some(isProxyPort))) return [];
   return changed
     .filter(({ current, spec, forces }) => {
@@ -44,7 +49,10 @@ export function awaitedByRoutes(view: StoreView, { changed }: Work, last: StackR
 const successorOf = (route: Route, { routes }: ServiceSpec): Route | undefined =>
   routes.find((other) => routeKey(other) === routeKey(route));
 
-/** An address that stays gets its new rules at once, since they may guard the new code. */
+/**
+ * Returns the routes to serve until the release runs. An address that the service keeps gets its new rules at once,
+ * since they may protect the new code.
+ */
 export function formerRoutesOf(
   revision: StackRevision,
   live: Service | undefined,
@@ -55,7 +63,9 @@ export function formerRoutesOf(
   return sameMessage(routes, spec.routes) ? null : { routes, are_served: true };
 }
 
-/** Returns the writes that move the routes, move them back after a failed update, or forget the former ones. */
+/**
+ * Returns the writes that switch to the new routes, switch back after a failed update, or discard the former routes.
+ */
 export function routeMoves(view: StoreView, last: StackRevision): readonly StoreChange[] {
   const services = servicesOf(view, last.stack);
   if (last.state === 'applying' || !services.some(({ former_routes }) => former_routes)) return [];

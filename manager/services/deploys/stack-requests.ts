@@ -17,7 +17,7 @@ import type { Step } from './revision.js';
 import { changesOf, isChange } from './steps.js';
 import { planVariableUpdate } from './variables.js';
 
-/** Serves the users' requests for stacks. It stores revisions, and manager/services/deploys carries them out. */
+/** Serves the users' requests for stacks. A deploy is only stored as a revision here; the leader's deployer runs it. */
 export class StackApi {
   readonly #store: Store;
   readonly #random: Random;
@@ -33,7 +33,10 @@ export class StackApi {
     return historyOf(this.#store.view, stack).map(with_services ? shownStackRevision : stackRevisionSummary);
   }
 
-  /** Returns the revision that carries out the request, without its specifications. Null: there is nothing to do. */
+  /**
+   * Returns the revision that implements the request, without its specifications, or null if there is nothing to do. A
+   * repeated request is recognized by its id.
+   */
   async deploy(request: DeployStackRequest, author = '', holder?: Holder): Promise<StackRevision | null> {
     const history = (): StackRevision[] => historyOf(this.#store.view, request.stack);
     const own = (): StackRevision | undefined =>
@@ -52,7 +55,11 @@ export class StackApi {
     return revision ? stackRevisionSummary(revision) : null;
   }
 
-  /** Logins, confinements and accepted data are in no plan, so only the managers can tell whether they are new. */
+  /**
+   * For a deploy that changes no service, stores new registry logins, confinements (the restrictions of the role
+   * `deploy`) and consent to older data. These appear in no plan, so only the managers can tell whether they have
+   * changed.
+   */
   async #storeUnshown(asked: StackRevision): Promise<void> {
     const isNew = ({ service }: Step): boolean => {
       const live = this.#store.view.services.byName(service);

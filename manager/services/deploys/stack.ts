@@ -1,4 +1,4 @@
-/** Reads a stack from the store. */
+/** Helpers that read a stack's services, their tasks and their registry logins from the store. */
 import type { Observed } from '../../../model/convergence/observed.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import type { Service, ServiceSpec, Task, TaskState } from '../../../proto/types.js';
@@ -12,7 +12,10 @@ export function serviceOf(view: StoreView, stack: string, name: string): Service
   return service?.spec.labels[STACK_LABEL] === stack ? service : undefined;
 }
 
-/** Returns what a command would see that has watched these services since the time `since`. */
+/**
+ * Returns the state that a command would have observed if it had watched these services from the time `since`. This is
+ * the input for judging their convergence.
+ */
 export function observedOf(
   view: StoreView,
   serviceIds: readonly string[],
@@ -26,14 +29,14 @@ export function observedOf(
   const hosts = all.flatMap(({ node_id }) => view.nodes.get(node_id) ?? []);
   const old = all.filter(({ created_at }) => created_at < since);
   const services = serviceIds.flatMap((id) => view.services.get(id) ?? []);
-  // A wait for a stopped service would never end.
+  // Stopped dependencies are included, since a wait for them would never end.
   const needed = services.flatMap(({ spec }) =>
     spec.depends_on.flatMap(({ service }) => view.services.byName(service) ?? []),
   );
   return {
     services: byId([...services, ...needed.filter(({ stopped }) => stopped)]),
     tasks,
-    // Only the nodes of these tasks matter. But no node at all would mean that nothing is known about nodes.
+    // Only the nodes of these tasks matter. But an empty map would mean that nothing is known about nodes.
     nodes: byId(hosts.length > 0 ? hosts : view.nodes.values()),
     revisions: new Map(),
     synced: true,
@@ -41,7 +44,7 @@ export function observedOf(
   };
 }
 
-/** As far as the store knows: of earlier states, it keeps only the time when a task began to run. */
+/** Only an estimate: of a task's earlier states, the store keeps just the time when it began to run. */
 function stateAt({ status, updated_at, running_since }: Task, time: string): TaskState {
   if (updated_at < time) return status.state;
   return running_since !== '' && running_since < time ? 'running' : 'new';
@@ -50,7 +53,7 @@ function stateAt({ status, updated_at, running_since }: Task, time: string): Tas
 export const loginOf = ({ task_template }: Pick<ServiceSpec, 'task_template'>): string =>
   task_template.container_spec.pull_options?.registry_auth ?? '';
 
-/** `login`: "" for none. */
+/** Sets the specification's registry login, or removes it if `login` is "". */
 export function withLogin(spec: ServiceSpec, login: string): ServiceSpec {
   const container_spec = {
     ...spec.task_template.container_spec,

@@ -1,4 +1,7 @@
-/** Gives the services of a stack what a revision wants, in as few transactions as its waits allow. Pure. */
+/**
+ * Applies the steps of a stack's revision, each of which removes, creates or updates one service. Uses as few
+ * transactions as the waits between steps allow. Pure.
+ */
 import { must } from '../../../lib/assert.js';
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -35,9 +38,9 @@ export interface Occasion extends Moment {
 }
 
 /**
- * Returns the next transaction of a revision that is `applying`. It contains the revision itself, so it is refused if
- * another deploy has taken over. `unsettled`: the names of services whose update may still be rolled back. Throws if a
- * service is refused.
+ * Returns the next transaction for a revision in the state `applying`. It also writes the revision, so it is rejected
+ * if another deploy has superseded this one. `unsettled` names the services whose update may still be rolled back; a
+ * step that takes a port from one of them waits. Throws if a service is invalid.
  */
 export function nextSteps(
   occasion: Occasion,
@@ -71,7 +74,7 @@ export function nextSteps(
   return { changes: [write('update', { ...revision, steps_done, state }), ...taken.flat()] };
 }
 
-/** Returns the first groups that fit into one transaction with the revision. */
+/** Returns the leading groups of changes that fit into one transaction together with the revision. */
 function fitting(revision: StackRevision, groups: readonly StoreChange[][]): StoreChange[][] {
   let room = fitTransaction([write('update', revision), ...groups.flat()]).length - 1;
   const taken = groups.filter(({ length }) => (room -= length) >= 0);
@@ -83,7 +86,10 @@ function fitting(revision: StackRevision, groups: readonly StoreChange[][]): Sto
   });
 }
 
-/** Dependents may need a service for a clean shutdown, as in `docker compose down`. The wait for them is limited. */
+/**
+ * Returns until when a removal waits for the service's dependents to stop, or undefined if it need not wait. They may
+ * need the service for a clean shutdown, as in `docker compose down`.
+ */
 function dependentsAwaitedUntil(
   { view, now }: Moment,
   revision: StackRevision,
@@ -96,7 +102,7 @@ function dependentsAwaitedUntil(
   return until > now ? until : undefined;
 }
 
-/** Returns the writes of one step, whatever state its service has by now. */
+/** Returns the writes of one step, based on the current state of its service. */
 export function changesOf(occasion: Occasion, revision: StackRevision, step: Step): StoreChange[] {
   const live = serviceOf(occasion.view, revision.stack, step.service);
   if (step.removes) return live ? [{ action: 'remove', kind: 'service', object: live }] : [];
@@ -105,7 +111,7 @@ export function changesOf(occasion: Occasion, revision: StackRevision, step: Ste
   const former_routes = formerRoutesOf(revision, live, specOf(revision, step));
   if (changes.length > 0 || !live)
     return changes.map((one) => (one.kind === 'service' ? { ...one, object: { ...one.object, former_routes } } : one));
-  // Who deploys a service answers for it, also if it stays as it is.
+  // The user who deploys a service becomes responsible for it, even if its specification is unchanged.
   const cause = revision.cause === 'rolled_back' ? 'rolled_back' : 'updated';
   const object = withAuthority(occasion.view, live, { ...live, former_routes }, { cause, confinement });
   return sameMessage(live, object) ? [] : [{ action: 'update', kind: 'service', object }];
@@ -139,7 +145,7 @@ function writesOf(
   }
   const wanted = wantedOf(live, spec, step);
   if (step.run_skipped && wanted === live.spec) return [];
-  // No task restarts for a new login, but a job would run again.
+  // A new registry login restarts no task, but it would make an unchanged job run again.
   const takesLogin = login !== '' && !(wanted === live.spec && isJob(spec));
   return update(occasion, live, takesLogin ? withLogin(wanted, login) : wanted, {
     ...by,
@@ -147,7 +153,7 @@ function writesOf(
   });
 }
 
-/** Whether the step does more than store a login or a confinement. Throws MODE_CHANGE. */
+/** Whether the step does more than store a registry login or a confinement. Throws MODE_CHANGE. */
 export function isChange(moment: Moment, revision: StackRevision, step: Step): boolean {
   const live = serviceOf(moment.view, revision.stack, step.service);
   if (step.removes || !live) return true;
@@ -169,8 +175,9 @@ function needsRestoring(live: Service, spec: ServiceSpec): boolean {
 }
 
 /**
- * Returns `spec` with what the managers may have changed since the plan: they count the runs of a schedule, and
- * autoscaling sets the number of replicas. Returns the very specification of `live` if that means the same.
+ * Returns `spec` with what the managers may have changed since the plan: they count the runs of a schedule in
+ * `force_update`, and autoscaling sets the number of replicas. Returns the object `live.spec` itself if that is
+ * equivalent.
  */
 function wantedOf(live: Service, spec: ServiceSpec, { keeps_replicas, forces }: Step): ServiceSpec {
   const { mode, task_template: task } = live.spec;
@@ -183,7 +190,10 @@ function wantedOf(live: Service, spec: ServiceSpec, { keeps_replicas, forces }: 
   return sameMessage(meaning(wanted), meaning(live.spec)) ? live.spec : withCredentials(wanted, live, 'spec');
 }
 
-/** Returns the write for the last step of a rollback. Until then, another attempt may need the record. */
+/**
+ * Marks the stack's removal as undone, in the last step of a rollback. Until then, another attempt may need the
+ * removal's record.
+ */
 function undoneRemoval(view: StoreView, { stack, restores }: StackRevision): StoreChange[] {
   const record = removalAfter(view.stackRevisions.byStack(stack), restores);
   return record?.removal ? [write('update', { ...record, removal: { ...record.removal, is_undone: true } })] : [];

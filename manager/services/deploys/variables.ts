@@ -1,4 +1,8 @@
-/** The variables that a deploy sets. They are stored in the transaction of its revision, or not at all. Pure. */
+/**
+ * Handles the stored variables that a deploy sets (`--set-env`). Each value is a secret, which is stored in the same
+ * transaction as the revision. A revision lists these values in `deployed_values`, so that a rollback can restore them.
+ * Pure.
+ */
 import type { Random } from '../../../lib/random.js';
 import { checkStackName } from '../../../model/stack/name.js';
 import type { DeployedValue } from '../../../proto/gen/swarm/v1/DeployedValue.js';
@@ -13,12 +17,12 @@ type History = readonly StackRevision[];
 export interface VariableUpdate {
   /** The names of the variables that the deploy sets. */
   names: readonly string[];
-  /** All that the stack has afterwards. */
+  /** All variables of the stack after the update. */
   values: StackVariables['values'];
   changes: StoreChange[];
 }
 
-/** Undefined: the request sets none. Throws INVALID_FIELD and LIMIT_REACHED. */
+/** Returns undefined if the request sets no variable. Throws INVALID_FIELD and LIMIT_REACHED. */
 export function planVariableUpdate(
   view: StoreView,
   { stack, set_variables }: DeployStackRequest,
@@ -30,7 +34,7 @@ export function planVariableUpdate(
   return { names: set.map(({ name }) => name), values: next.values, changes: storeVariables(view, stack, next) };
 }
 
-/** The plan was made before the new values had ids. */
+/** Points the specification's references at the new values, which had no ids yet when the plan was made. */
 export function withUpdatedReferences(spec: ServiceSpec, update: VariableUpdate | undefined): ServiceSpec {
   if (!update) return spec;
   const { container_spec: container } = spec.task_template;
@@ -43,13 +47,19 @@ export function withUpdatedReferences(spec: ServiceSpec, update: VariableUpdate 
 
 const isEmpty = ({ services }: StackRevision): boolean => services.length === 0;
 
-/** While a stack has no services, its variables change without a revision. So earlier records say nothing of them. */
+/**
+ * While a stack has no services, its variables can change without a revision. So the revisions before that say nothing
+ * about their values.
+ */
 const dropUntilEmpty = (history: History): History => history.slice(history.findLastIndex(isEmpty) + 1);
 
 const findLastValues = (history: History): DeployedValue[] =>
   dropUntilEmpty(history).findLast(({ deployed_values }) => deployed_values.length > 0)?.deployed_values ?? [];
 
-/** Returns `deployed_values` for a rollback. Without services to return to, it undoes the deploys since there were none. */
+/**
+ * Returns `deployed_values` for a rollback. If the target has no services, this undoes all deploys since the stack was
+ * last empty.
+ */
 export function findRestoredValues(history: History, target: StackRevision | undefined): DeployedValue[] {
   const [kept, undone] =
     target && !isEmpty(target)
@@ -64,7 +74,7 @@ export function findRestoredValues(history: History, target: StackRevision | und
   return [...restored.values()];
 }
 
-/** Returns `deployed_values` for a deploy. `services`: all that the stack has afterwards. */
+/** Returns `deployed_values` for a deploy. `services` are all services of the stack after the deploy. */
 export function recordDeployedValues(
   view: StoreView,
   { stack, sources }: DeployStackRequest,
@@ -79,7 +89,8 @@ export function recordDeployedValues(
   const referenced = new Set(services.flatMap(valueIdsOf));
   return [...new Set([...known.keys(), ...names])].map((name) => {
     const [last, present] = [known.get(name), values.get(name)];
-    // Without stack files, a new value cannot reach a key such as `image`.
+    // A staged value is stored but not deployed yet: without stack files, a new value cannot reach a key such as
+    // `image`.
     const isStaged = !sources && !names.includes(name) && present?.spec.data.length && !referenced.has(present.id);
     const needsFormer =
       !last ||

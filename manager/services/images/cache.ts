@@ -1,4 +1,7 @@
-/** Whole images in this manager's catalog and layer store, where no prune of an engine reaches them. */
+/**
+ * This manager's cache of complete images: their configurations are in its catalog, and their layers in its layer
+ * store. Pruning an engine does not affect the cache.
+ */
 import { buildsOf, type Build } from '../../../engine/images/answers.js';
 import { idsOf } from '../../../engine/images/layered-archive.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -8,23 +11,23 @@ import type { CatalogEntry } from './catalog.js';
 import type { NodeImages } from './node-images.js';
 import { stackOf, type LayerSupply, type StoredImage } from './supply.js';
 
-/** All names have their tags. */
+/** All image names include their tags. */
 export class ImageCache {
   readonly supply: LayerSupply;
-  /** Nodes that get an image at the same time wait for one reading of it. */
+  /** Reads in progress, so that concurrent copies of an image to several nodes share one read. */
   readonly #readings = new Map<string, Promise<unknown>>();
 
   constructor(supply: LayerSupply) {
     this.supply = supply;
   }
 
-  /** Returns the entries that have all their layers. */
+  /** Returns the image's catalog entries for which all layers are stored. */
   complete(name: string): CatalogEntry[] {
     const { catalog, layers } = this.supply.options;
     return catalog.of(name).filter((entry) => entry.layers.every((id) => layers.has(stackOf(name), id)));
   }
 
-  /** Whether `fromWorker` can tell the image from any other. */
+  /** Whether `fetchFromWorker` can verify the image's content. */
   canVerify(name: string): boolean {
     return isNamedByContent(name) || this.supply.options.catalog.of(name).length > 0;
   }
@@ -34,7 +37,10 @@ export class ImageCache {
     return this.supply.assemble([{ name }], this.#entryOf(name, build).config, { isTrusted: true });
   }
 
-  /** Returns undefined for an image with several platforms, which a copy should keep. */
+  /**
+   * Reads an image from a manager's engine, which is trusted. Returns undefined for a multi-platform image, whose copy
+   * should keep all platforms.
+   */
   async fromManager(
     source: NodeImages,
     name: string,
@@ -47,7 +53,7 @@ export class ImageCache {
     const [id, stack] = [inspected.Id, stackOf(name)];
     const lacking = supply.lacking(stack, inspected.RootFS?.Layers ?? []);
     if (lacking.length > 0 || supply.configOf(id) === undefined) {
-      // This manager's own engine spares the network an image without compression.
+      // Prefer this manager's own engine, which avoids sending an uncompressed image over the network.
       await this.#once(`${stack} ${id}`, () =>
         supply.on(supply.options.nodeId, signal, async (own) =>
           supply.fetch((await own.inspect(id)) ? own : source, id, stack, lacking, onBytes),
@@ -60,8 +66,8 @@ export class ImageCache {
   }
 
   /**
-   * Believes nothing that the worker says. The content must match the digest in the name, or else the configuration in
-   * the catalog. Throws IMAGE_NOT_AS_NAMED or LAYER_MISSING if it does not.
+   * Reads an image from a worker, which is not trusted. The content must match the digest in the image's name, or else
+   * its configuration in the catalog. Throws IMAGE_NOT_AS_NAMED or LAYER_MISSING if it does not.
    */
   async fromWorker(source: NodeImages, name: string, build: Build): Promise<StoredImage> {
     const { supply } = this;

@@ -1,8 +1,9 @@
 /**
- * The configurations of the images that this manager has checked, by name. A configuration has the digests of its
- * layers. So with the layer store it gives the whole image, and it verifies layers that come from a worker.
+ * Stores, by image name, the configurations of the images that this manager has verified. A configuration lists the
+ * digests of the image's layers. So together with the layer store it yields the complete image, and it can verify
+ * layers that come from a worker.
  *
- * Owns: its folder, with a file for each name and platform.
+ * Owns: its folder, with one file for each name and platform.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -19,16 +20,16 @@ import { fullName } from '../../../model/image/reference.js';
 interface Written {
   name: string;
   config: string;
-  /** Those that engines give it. */
+  /** The ids that engines give the image. */
   ids: readonly string[];
 }
 
 export interface CatalogEntry extends Written {
   build: Build;
   layers: readonly string[];
-  /** The digest of its content, which reveals damage. */
+  /** The name of the entry's file. It is the digest of the file's content, which reveals corruption. */
   file: string;
-  /** Monotonic. */
+  /** In monotonic time. */
   addedAt: Millis;
 }
 
@@ -65,7 +66,7 @@ export class ImageCatalog {
     return this.#entries.size === 0;
   }
 
-  /** Returns an entry for each platform. */
+  /** Returns the image's entries, one for each platform. */
   of(image: string): readonly CatalogEntry[] {
     return this.#entries.get(fullName(image)) ?? [];
   }
@@ -73,7 +74,10 @@ export class ImageCatalog {
     return this.of(image).find(({ build }) => platformText(build.platform) === platformText(platform));
   }
 
-  /** Replaces the entry with that name and platform. The caller has checked that the name may stand for this image. */
+  /**
+   * Replaces the entry with the same name and platform. The caller must have verified that the name may refer to this
+   * image.
+   */
   add({ name, config, ids }: Written): void {
     const { folder } = this.#options;
     const known = this.of(name).find((entry) => entry.config === config);
@@ -97,7 +101,7 @@ export class ImageCatalog {
     this.#orWarn(() => rmSync(join(this.#options.folder, entry.file), { force: true }));
   }
 
-  /** Removes the other images, except new ones whose deploy may not be stored yet. */
+  /** Removes all other images, except recently added ones, whose deploy may not be stored yet. */
   keepOnly(images: readonly string[]): void {
     this.#needed = new Set(images.map(fullName));
     const newFrom = this.#options.clock.monotonic() - limits.built_image_grace_ms;
@@ -117,7 +121,7 @@ export class ImageCatalog {
     return entry;
   }
 
-  /** A cache that fails must not end the manager. */
+  /** The catalog is only a cache, so a disk error must not stop the manager. */
   #orWarn(work: () => void): void {
     try {
       work();

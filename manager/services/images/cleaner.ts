@@ -1,6 +1,6 @@
 /**
- * The loop that tells nodes which images of `--build` are needed, so that they remove the others
- * (agent/disk/built-images.ts). Its keys are ids of nodes.
+ * The leader's loop that tells each node which images from `--build` are still needed, so that the node removes the
+ * others (agent/disk/built-images.ts). The loop's keys are node ids.
  *
  * - Watches: services, revisions and tasks with such images.
  * - Writes: nothing.
@@ -20,15 +20,18 @@ import { nameOf, nodeLevel } from '../../rules/objects/levels.js';
 import type { StoreView } from '../../store/types.js';
 import type { Watches } from '../../store/watches.js';
 
-/** The commits of one deploy lead to one call. */
+/** Combines the commits of one deploy into one call per node. */
 const AFTER_CHANGE: Millis = 10_000;
-/** A new leader has more urgent work, and a node that has failed needs time. */
+/** The delay after an election, when the leader has more urgent work, and after a node has failed. */
 const LATER: Millis = 600_000;
 
 const imageOf = ({ container_spec }: TaskSpec): string => withoutDigest(container_spec.image);
 const isBuilt = (spec: TaskSpec): boolean => builtStackOf(imageOf(spec)) !== undefined;
 
-/** Returns the builds and the copies of pulled images that a task has or can get. Any node may come to need them. */
+/**
+ * Returns the built images, and the local copies of pulled images, that a task uses or may use after a rollback. Any
+ * node may need them later.
+ */
 export function neededBuilds(view: StoreView): string[] {
   const services = [
     ...[...view.services.values()].flatMap(({ spec, previous_spec }) => [spec, previous_spec ?? spec]),
@@ -46,7 +49,7 @@ export function neededBuilds(view: StoreView): string[] {
 export class ImageCleaner extends KeyedLoop<LoopOptions & { callNode: CallNode }> {
   readonly name = 'image-cleaner';
   protected override readonly concurrency = 4;
-  /** Undefined: it may have changed. */
+  /** The cached result of `listNeededBuilds`. Undefined after an event that may have changed it. */
   #needed: string[] | undefined;
 
   protected enqueueAll(): void {

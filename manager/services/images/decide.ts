@@ -1,4 +1,8 @@
-/** Decides which nodes may get tasks with an image that is never pulled, and which get a copy of it. Pure. */
+/**
+ * For an image that is never pulled from a registry (`--pull never`), decides which nodes may get tasks that use it,
+ * and which nodes get a copy of it from where. Only managers are trusted as sources; a worker's image is used only if
+ * the leader can verify its content. Pure.
+ */
 import { buildFor, hostOf, mayBeBroken, otherPlatform, type Build, type Host } from '../../../engine/images/answers.js';
 import type { Millis } from '../../../lib/clock.js';
 import { cut } from '../../../lib/cut.js';
@@ -11,29 +15,30 @@ import type { NodeImage } from '../../../proto/gen/swarm/v1/NodeImage.js';
 import type { Node, Service, ServiceSpec, TaskSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 
-/** What a node has said about an image. */
+/** What a node has reported about an image. `builds` has one entry for each platform. */
 export type Finding = { created: Millis; builds: readonly Build[] } | 'missing' | 'no answer';
 
-/** The last copy of an image to a node. */
+/** The result of the last attempt to copy an image to a node. */
 export type Attempt = { error: string; failures: number; retryAt: Millis } | 'succeeded';
 
-/** What is known about an image. The keys of the maps are ids of nodes. */
+/** What the leader knows about an image. Both maps are keyed by node id. */
 export interface Knowledge {
   findings: Map<string, Finding>;
   attempts: Map<string, Attempt>;
 }
 
-/** What the leader's own cache knows of an image. */
+/** What the leader's own image cache has of an image. */
 export interface Cached {
-  /** Those that it has in full. */
+  /** The builds (one for each platform) that are cached completely. */
   builds: readonly Build[];
-  /** It would notice if a worker sent another image. */
+  /** Whether the cache would detect a worker that sends different content. */
   canVerify: boolean;
 }
 
+/** Which services need an image, and how urgently. */
 export interface Need {
   services: Set<Service>;
-  /** A task with the image waits for a node. */
+  /** Whether a task with the image is waiting for a node. */
   isAwaited: boolean;
 }
 
@@ -41,13 +46,13 @@ export interface Copy {
   image: string;
   build: Build;
   kind: Source['kind'];
-  /** Id of the node. "" for the cache. */
+  /** The id of the source node, or "" for the leader's cache. */
   from: string;
   to: string;
 }
 
 export interface Verdict extends Pick<NodeImage, 'obstacle' | 'presence'> {
-  /** The node should be asked again from time to time, since a user may bring the image. */
+  /** Whether to query the node again periodically, since a user may load the image there. */
   isOpen: boolean;
   copy?: Copy;
 }
@@ -60,7 +65,10 @@ interface Source {
 
 const USABLE: Verdict = { obstacle: '', presence: 'present', isOpen: false };
 
-/** Returns the images that are never pulled, the most urgent first. The last ones are those that a rollback needs. */
+/**
+ * Returns the needed images that are never pulled, the most urgent first: those of pending tasks, then those of
+ * services, then those that only a rollback needs.
+ */
 export function needsOf(view: StoreView): Map<string, Need> {
   const needs = new Map<string, Need>();
   const note = (spec: TaskSpec | undefined, service: Service | undefined, isAwaited = false): void => {
@@ -76,7 +84,7 @@ export function needsOf(view: StoreView): Map<string, Need> {
   return needs;
 }
 
-/** Returns the images that are never pulled, and that only kept revisions need. */
+/** Returns the images that are never pulled, and that only retained revisions need. */
 export function revisionImages(view: StoreView): string[] {
   const specs = [
     ...[...view.stackRevisions.values()].flatMap(({ services }) => services),
@@ -87,14 +95,15 @@ export function revisionImages(view: StoreView): string[] {
   return [...images];
 }
 
+/** Returns the service's image if it is never pulled, or else an empty list. */
 export const unpulledImage = ({ task_template: { container_spec } }: ServiceSpec): string[] =>
   container_spec.never_pull ? [container_spec.image] : [];
 
-/** A manager that is being demoted no longer counts. */
+/** A manager that is being demoted is no longer trusted. */
 export const isTrusted = ({ spec, manager_status }: Node): boolean =>
   spec.role === 'manager' && manager_status !== null;
 
-/** Returns a verdict for each node that was asked. `now`: monotonic. */
+/** Returns a decision for each ready node that was queried. `now` is monotonic time. */
 export function decide(
   view: StoreView,
   { image, need, known, cached }: { image: string; need: Need; known: Knowledge; cached: Cached },
@@ -119,13 +128,14 @@ export function decide(
     const host = hostOf(node.description);
     const own = finding === 'missing' ? undefined : buildFor(finding.builds, host);
     const attempt = known.attempts.get(node.id);
-    // Workers take turns, so that one with a false image does not hide the true one.
+    // Rotate the workers after each failure, so that a worker with a wrong image does not hide a worker with the right
+    // one.
     const turn = typeof attempt === 'object' ? attempt.failures % workers.length : 0;
     const inTurn = finding === 'missing' ? [...workers.slice(turn), ...workers.slice(0, turn)] : [];
     const offer = bestOffer(sources, host) ?? bestOffer(inTurn, host);
-    // An archive does not keep the digest that a registry has given.
+    // An image with a digest cannot be copied, since an archive does not preserve the registry's digest.
     const copy = offer && digestOf(image) === '' ? { image, ...offer, to: node.id } : undefined;
-    // An own image that a node only `perhaps` runs counts too: in doubt, tasks may try.
+    // A local build that the node can only `perhaps` run is usable too: in doubt, tasks may try.
     if (own && (!mayBeBroken(own) || !copy || attempt === 'succeeded')) return USABLE;
 
     if (!copy) {
@@ -157,7 +167,10 @@ export function decide(
 
 const NO_SOURCE = 'the node does not have the image, and no manager can supply it';
 
-/** Returns the first native build, or else the first emulated one. A node gets no copy that it only `perhaps` runs. */
+/**
+ * Returns the first native build, or else the first emulated build. A build that the node can only `perhaps` run is
+ * never copied to it.
+ */
 function bestOffer(sources: readonly Source[], host: Host): Pick<Copy, 'build' | 'kind' | 'from'> | undefined {
   const offers = sources.flatMap(({ kind, id, builds }) => {
     const choice = buildFor(builds, host);
@@ -167,7 +180,7 @@ function bestOffer(sources: readonly Source[], host: Host): Pick<Copy, 'build' |
   return best && { build: best.build, kind: best.kind, from: best.from };
 }
 
-/** Returns the nodes of a kind with the image. If their images differ, the one that was built last comes first. */
+/** Returns the managers or workers that have the image. If their images differ, the most recently built comes first. */
 function sourcesOf(nodes: readonly Node[], { findings }: Knowledge, kind: 'manager' | 'worker'): Source[] {
   return nodes
     .flatMap((node) => {

@@ -9,8 +9,8 @@ import { checkImage } from '../../rules/validate/image.js';
 import type { StoreView } from '../../store/types.js';
 
 /**
- * Resolves the image's tag to its present digest. If the registry does not provide it, returns a warning, since nodes
- * may have the image themselves.
+ * Resolves the image's tag to its current digest. If the registry does not provide it, returns a warning instead of an
+ * error, since nodes may have the image locally.
  */
 export async function resolveImage(
   options: { registry: Registry; log: Log },
@@ -21,7 +21,7 @@ export async function resolveImage(
   return askRegistry(options, image, registry_auth || storedAuth(view, image, services), { isDryRun: dry_run });
 }
 
-/** Like `resolveImage`, for a valid image and with exactly this login. */
+/** Like `resolveImage`, but for an image that is already validated, and with exactly the given credentials. */
 export async function askRegistry(
   { registry, log }: { registry: Registry; log: Log },
   image: string,
@@ -39,7 +39,7 @@ export async function askRegistry(
   }
 }
 
-/** Returns the credentials of one of the services, if they are for the image's registry. */
+/** Returns the stored credentials of the first service that has some for the image's registry. */
 function storedAuth(view: StoreView, image: string, services: readonly string[]): string {
   for (const name of services) {
     const container = view.services.byName(name)?.spec.task_template.container_spec;
@@ -59,8 +59,8 @@ versions of the image.
 }
 
 /**
- * Images are for "arm", but nodes are "armv7l". So such an image may be tried on any node, as in Docker
- * (docker/swarmkit#2294).
+ * Images report the architecture "arm", but nodes report "armv7l". So such an image may be tried on any node, as in
+ * Docker (docker/swarmkit#2294).
  */
 function askedFor({ architecture, os }: Platform): Platform {
   return { os, architecture: architecture.toLowerCase() === 'arm' ? '' : architecture };
@@ -69,15 +69,15 @@ function askedFor({ architecture, os }: Platform): Platform {
 /** Access to image registries, through the container engine of the manager's own host. */
 export interface Registry {
   /**
-   * Returns what the registry reports about the image, without pulling it. `registryAuth`: base64url of the engine's
-   * AuthConfig, "" for none. Rejects with a SwarmError if the registry refuses, does not know the image or does not
-   * answer. For a dry run, the platforms may be left out.
+   * Returns what the registry reports about the image, without pulling it. `registryAuth` is the engine's AuthConfig in
+   * base64url, or "" for none. Rejects with a SwarmError if the registry refuses, does not know the image or does not
+   * respond. For a dry run, the platforms may be omitted.
    */
   distribution(
     image: string,
     registryAuth: string,
     purpose?: { isDryRun: boolean },
   ): Promise<{ digest: string; platforms: Platform[] }>;
-  /** Whether the engine asks Docker Hub without a mirror or a proxy, so that the manager may do so too. */
+  /** Whether the engine contacts Docker Hub without a mirror or a proxy, in which case the manager may do so too. */
   reachesHubDirectly?(): Promise<boolean>;
 }

@@ -1,4 +1,8 @@
-/** The loop that brings images which are never pulled to the nodes that need them. README.md has its rules. */
+/**
+ * The leader's loop that copies images which are never pulled from a registry (`--pull never`) to the nodes that need
+ * them. It asks the nodes which of these images they have, and stores the result in `Node.images`, which tells the
+ * scheduler where tasks may run. decide.ts has the rules.
+ */
 import { delayAfter } from '../../../lib/backoff.js';
 import type { Millis } from '../../../lib/clock.js';
 import { messageOf } from '../../../lib/errors.js';
@@ -14,25 +18,31 @@ import type { Watches } from '../../store/watches.js';
 import { decide, isTrusted, needsOf, type Copy, type Finding, type Knowledge, type Verdict } from './decide.js';
 import type { ImageEngines } from './engines.js';
 
-/** The only key. The answers of all nodes are stored together, or the fastest node would get all tasks. */
+/**
+ * The loop has a single key, so that the results of all nodes are stored together. Otherwise the fastest node would get
+ * all tasks.
+ */
 const ALL = '';
-/** No event reports that a user has brought an image to a node, or pruned one. */
+/** Nodes are polled, since no event reports that a user has loaded or pruned an image on a node. */
 const ASK_AGAIN: Millis = 300_000;
 const ASK_AGAIN_IF_AWAITED: Millis = 10_000;
 
-/** By image, and then by node. */
+/** Keyed by image, and then by node id. */
 type Verdicts = ReadonlyMap<string, ReadonlyMap<string, Verdict>>;
 
 export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEngines }> {
   readonly name = 'image-distributor';
-  /** By image. */
+  /** Keyed by image. */
   readonly #known = new Map<string, Knowledge>();
-  /** Nodes whose answers may be out of date. */
+  /** The nodes whose findings may be out of date. */
   readonly #stale = new Set<string>();
-  /** Nodes that lack an image which somebody waits for. They are asked again soon, last at `#askedAt`. */
+  /**
+   * The nodes that lack an image which is waited for. They are queried every RECHECK_INTERVAL, most recently at
+   * `#recheckedAt`.
+   */
   #lacking: readonly string[] = [];
   #askedAt: Millis = 0;
-  /** When all nodes were last asked. */
+  /** When all nodes were last queried. */
   #surveyedAt: Millis = 0;
 
   override async stop(): Promise<void> {
@@ -46,10 +56,10 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
   }
   protected readonly watches: Watches = {
     node: (event) => {
-      // Most clusters need no such image, and each run goes through all tasks and nodes.
+      // Return early: most clusters use no such image, and each run goes through all tasks and nodes.
       if (this.#known.size === 0 && event.object.images.length === 0) return;
       if (event.action !== 'update' || hasChanged(event.old, event.object)) this.#askAgain([event.object.id]);
-      // A manager of an older version drops the records when it writes a node.
+      // A manager of an older version drops `Node.images` when it writes a node.
       else if (event.object.images.length < event.old.images.length) this.enqueue(ALL);
     },
     service: (event) => {
@@ -61,7 +71,8 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
       if (event.action === 'remove' || !event.object.spec.container_spec.never_pull) return;
       const { status, node_id } = event.object;
       const old = event.action === 'update' ? event.old.status : undefined;
-      // Workers may be the only sources now, and a prune seldom hits only one node.
+      // A task has not found its image. Query all nodes: a prune rarely affects only one, and workers may be the only
+      // sources now.
       if (mayAwaitImage(event.object) && status.err !== '' && old?.err === '') return this.enqueueAll();
       if (old?.state === status.state) return;
       if (status.state === 'rejected') this.#askAgain([node_id]);
@@ -98,7 +109,8 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
       ]),
     );
     const all = [...verdicts.values()].flatMap((byNode) => [...byNode]);
-    // A user who follows the advice for a missing image sends it to the managers too, and they are always asked.
+    // If no task waits, rechecking one node is enough. A user who follows the advice for a missing image also sends it
+    // to the managers, and they are part of every query.
     const firstInNeed = all.filter(([, { presence }]) => presence === 'unobtainable').slice(0, 1);
     this.#lacking = (isAwaited ? all.filter(([, { isOpen }]) => isOpen) : firstInNeed).map(([id]) => id);
     if (this.#lacking.length > 0) this.enqueueAfter(ALL, Math.max(0, this.#askedAt + ASK_AGAIN_IF_AWAITED - now));
@@ -112,7 +124,9 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
     this.#known.set(image, known);
     return known;
   }
-  /** Includes the managers, since a node that turns out to lack an image needs a source that still has it. */
+  /**
+   * Also forgets the managers' findings, since a node that turns out to lack an image needs a source that still has it.
+   */
   #forgetStale(): void {
     const { nodes } = this.options.store.view;
     if (this.#stale.size > 0) for (const node of nodes.values()) if (isTrusted(node)) this.#stale.add(node.id);
@@ -153,7 +167,7 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
     return commitBatches(store, changed, (view, batch) => batch.flatMap(({ id }) => changeOf(view.nodes.get(id))));
   }
 
-  /** Lets nodes reject the tasks that wait for an image which will not come. */
+  /** Clears `expects_image` of tasks that wait for an unobtainable image, so that their nodes reject them. */
   #endWaits(verdicts: Verdicts): Promise<void> {
     const { store } = this.options;
     const waitsInVain = (task: Task | undefined): task is Task =>
@@ -169,7 +183,10 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
     );
   }
 
-  /** Does nothing if too many copies are in progress, or if one has just ended there. Each end wakes the loop. */
+  /**
+   * Does nothing if too many copies are in progress, or if a copy to that node has just ended. The end of each copy
+   * triggers the loop.
+   */
   #begin(copy: Copy): void {
     if (this.#stale.has(copy.to) || this.jobs.has(copy.to) || this.jobs.size >= limits.image_copies_max) return;
     const onEnd = (): void => this.#askAgain([copy.to]);
@@ -194,7 +211,10 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
   }
 }
 
-/** Returns the node's records, sorted by name. Without a verdict, as for a node that is down, the last one stays. */
+/**
+ * Returns the new `Node.images`, sorted by name. Without a decision, as for a node that is down, the last record is
+ * kept.
+ */
 function imagesOf(node: Node, verdicts: Verdicts): NodeImage[] {
   return [...verdicts.keys()].sort().flatMap((name) => {
     const last = verdicts.get(name)?.get(node.id) ?? node.images.find((image) => image.name === name);
@@ -208,7 +228,7 @@ const mayAwaitImage = ({ expects_image, spec, status: { state } }: Task): boolea
 const hasLocalImage = ({ spec, previous_spec: previous }: Service): boolean =>
   [spec, previous].some((each) => each?.task_template.container_spec.never_pull);
 
-/** Whether the node may have other images now, or need others. */
+/** Whether the node may now have different images, or need different ones. */
 const hasChanged = (old: Node, node: Node): boolean =>
   old.status.state !== node.status.state ||
   isTrusted(old) !== isTrusted(node) ||

@@ -1,16 +1,16 @@
 /**
- * Asks Docker Hub for the digest of a tag without using up its pull limit. The Hub counts each GET of a manifest as a
- * pull, but no HEAD. Engines have no call that sends only the HEAD.
+ * Asks Docker Hub for the digest of a tag without using up its pull limit. Docker Hub counts each GET of a manifest as
+ * a pull, but not a HEAD request, and engines have no call that sends only the HEAD.
  */
 import { messageOf } from '../../../lib/errors.js';
 import type { Log } from '../../../lib/log.js';
 import { digestOf, withoutDigest, HUB, registryOf, withTag } from '../../../model/image/reference.js';
 import { loginField } from '../../../model/image/registry-login.js';
 
-/** These are fixed, and no redirect is followed, so that no answer can send a login to another host. */
+/** The URLs are fixed and redirects are not followed, so that no response can send credentials to another host. */
 const DOCKER_HUB = { tokens: 'https://auth.docker.io/token', registry: 'https://registry-1.docker.io' };
 
-/** The formats that engines accept. With fewer, the Hub would answer with the digest of another manifest. */
+/** The formats that engines accept. With fewer, Docker Hub would return the digest of a different manifest. */
 const MANIFESTS = [
   'application/vnd.oci.image.index.v1+json',
   'application/vnd.oci.image.manifest.v1+json',
@@ -19,8 +19,8 @@ const MANIFESTS = [
 ].join(', ');
 
 /**
- * Returns undefined for an image of another registry, and if the Hub does not tell. Then the engine may still find out:
- * it knows proxies, mirrors and more kinds of logins.
+ * Returns undefined for an image of another registry, or if the request fails. The engine may then still find the
+ * digest, since it supports proxies, mirrors and more kinds of credentials.
  */
 export async function digestOnHub(
   { image, login }: { image: string; login: string },

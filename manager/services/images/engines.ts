@@ -1,4 +1,7 @@
-/** What the distributor asks of the nodes. */
+/**
+ * The operations on the nodes' engines that the image distributor needs: inspecting images, and copying them between
+ * nodes.
+ */
 import { buildsOf, exportQuery } from '../../../engine/images/answers.js';
 import { hasCode, messageOf } from '../../../lib/errors.js';
 import type { TaskContainers } from '../../../model/cluster-api.js';
@@ -6,15 +9,18 @@ import { withTag } from '../../../model/image/reference.js';
 import type { ImageCache } from './cache.js';
 import type { Cached, Copy, Finding } from './decide.js';
 
-/** The promises reject with any error of a node or of the way to it, and when `signal` is aborted. */
+/** The promises reject with any error of a node or of the connection to it, and when `signal` is aborted. */
 export interface ImageEngines {
-  /** Returns a finding for each image, in their order. */
+  /** Returns a finding for each image, in the same order. */
   inspect(nodeId: string, images: readonly string[], signal: AbortSignal): Promise<Finding[]>;
   copy(copy: Copy, signal: AbortSignal): Promise<void>;
   cached(image: string): Cached;
 }
 
-/** The store has no room, or cannot take a layer, such as one in zstd. */
+/**
+ * Errors after which an image is copied as one archive, not layer by layer: the layer store is full, or does not
+ * support a layer, such as one compressed with zstd.
+ */
 const ONLY_WHOLE = ['LAYERS_NO_ROOM', 'LAYER_MISSING', 'ARCHIVE_UNREADABLE'] as const;
 export const travelsOnlyWhole = (error: unknown): boolean => ONLY_WHOLE.some((code) => hasCode(error, code));
 
@@ -25,7 +31,7 @@ export function imageEngines(cache: ImageCache, onCopied: TaskContainers['noteLo
     const name = withTag(image);
     if (kind === 'cache') return supply.load(to, cache.get(name, build), signal);
     await supply.on(from, signal, async (source) => {
-      // A worker's archive is never passed on, since it could set any tag.
+      // A worker's archive is never forwarded as it is, since it could set any tag.
       if (kind === 'worker') return supply.load(to, await cache.fromWorker(source, name, build), signal);
       const layered = await cache.fromManager(source, name, signal).catch((error: unknown) => {
         if (!travelsOnlyWhole(error)) throw error;

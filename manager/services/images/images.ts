@@ -1,4 +1,7 @@
-/** The parts for images that every manager has, whether it leads or not. */
+/**
+ * Creates the components for images that run on every manager, whether it is the leader or not: the image cache, the
+ * loop that fills it, and lookups in registries.
+ */
 import { digestOnHub } from './docker-hub.js';
 import { RegistryLookup } from './lookup.js';
 import type { Registry } from './digests.js';

@@ -1,6 +1,6 @@
 /**
- * The loop that keeps the images of services and kept revisions in this manager's cache, if they cannot be pulled. It
- * runs on every manager, since any of them may lead after the engines were pruned.
+ * The loop that keeps images which are never pulled (`--pull never`) in this manager's cache, for all services and
+ * retained revisions. It runs on every manager, since any of them may become the leader after the engines were pruned.
  *
  * - Watches: services with such images.
  * - Writes: the cache, and this manager's engine if the leader finds no source for an image.
@@ -21,12 +21,14 @@ import type { NodeImages } from './node-images.js';
 import { stackOf } from './supply.js';
 
 const ALL = '';
-/** A deploy goes first. */
+/** Gives a deploy time to finish first. */
 const AFTER_CHANGE: Millis = 10_000;
 
 export class ImageKeeper extends KeyedLoop<LoopOptions & { cache: ImageCache }> {
   readonly name = 'image-keeper';
-  /** By image. In a cache that is too small, images would otherwise push each other out all day. */
+  /**
+   * The backoff for reading each image. In a cache that is too small, images would otherwise evict each other all day.
+   */
   readonly #readings = new Map<string, { id: string; count: number; againAt: Millis }>();
 
   protected enqueueAll(): void {
@@ -40,7 +42,7 @@ export class ImageKeeper extends KeyedLoop<LoopOptions & { cache: ImageCache }> 
     const { store, cache, log } = this.options;
     const { catalog, nodeId } = cache.supply.options;
     const present = new Set([...store.view.services.values()].flatMap(({ spec }) => unpulledImage(spec)));
-    // An archive does not keep the digest that a registry has given.
+    // Images with a digest are skipped, since an archive does not preserve the registry's digest.
     const images = [...present, ...revisionImages(store.view)].filter((image) => digestOf(image) === '');
     catalog.keepOnly(images);
     this.#protect(images, present);
@@ -50,7 +52,7 @@ export class ImageKeeper extends KeyedLoop<LoopOptions & { cache: ImageCache }> 
 
     const lost = this.#lostImages();
     for (const image of images) {
-      // Unlike other names, that of a build never comes to mean another image.
+      // Unlike other names, the name of a built image never refers to different content later.
       if (builtStackOf(image) !== undefined && cache.complete(image).length > 0 && !lost.has(image)) continue;
       try {
         await this.jobs.inTime(limits.image_copy_ms, (signal) =>
@@ -88,7 +90,8 @@ export class ImageKeeper extends KeyedLoop<LoopOptions & { cache: ImageCache }> 
     const id = inspected?.Id;
     if (!inspected || id === undefined) return isLost ? this.#offer(name, signal) : undefined;
     if (cache.complete(name).some(({ ids }) => ids.includes(id))) return;
-    // If the name has a new image that does not fit into the cache, the old one must not return after a prune.
+    // Remove outdated entries first: if the name's new image does not fit into the cache, the old image must not come
+    // back after a prune.
     for (const entry of new Set(buildsOf(inspected).flatMap((build) => catalog.find(name, build) ?? [])))
       if (!entry.ids.includes(id)) catalog.remove(entry);
 
@@ -100,7 +103,10 @@ export class ImageKeeper extends KeyedLoop<LoopOptions & { cache: ImageCache }> 
     await cache.fromManager(own, name, signal);
   }
 
-  /** The leader reads the engines of other managers, but not their caches. */
+  /**
+   * Loads a lost image from the cache into this manager's engine, since the leader can read other managers' engines,
+   * but not their caches.
+   */
   async #offer(name: string, signal: AbortSignal): Promise<void> {
     const { cache, store } = this.options;
     const { nodeId } = cache.supply.options;

@@ -1,8 +1,10 @@
 /**
- * The compressed layers that this manager has checked, so that it can send them again without reading a whole image
- * from an engine. It is only a cache. Each stack has its own copy of a layer (README.md).
+ * A disk cache of the compressed image layers that this manager has verified, so that it can send them again without
+ * reading a whole image from an engine. Each stack has its own copy of a layer, so that knowing a layer's id gives no
+ * access to another stack's layer.
  *
- * Owns: its folder. Never: keeps a layer under another id than the digest of its bytes, or fills the disk.
+ * - Owns: its folder.
+ * - Never: stores a layer under an id other than the digest of its bytes; fills the disk.
  */
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync, readdirSync, rmSync, statSync, utimesSync } from 'node:fs';
@@ -18,7 +20,7 @@ import type { Log } from '../../../lib/log.js';
 import { noteSpent } from '../../../lib/spent-buffers.js';
 
 export interface StoredLayer extends Blob, LayerDigests {
-  /** In the folder. Its name has all digests, so that one rename stores a layer. */
+  /** The file's name in the folder. It contains all digests, so that a single rename stores a layer. */
   file: string;
   usedAt: Millis;
 }
@@ -27,11 +29,11 @@ export interface LayerStoreOptions {
   folder: string;
   clock: Clock;
   log: Log;
-  /** Default: that of the folder's disk. */
+  /** Default: the space on the folder's disk. */
   space?: () => DiskSpace;
 }
 
-/** What needs a layer. Those of services are the last to give up their room. */
+/** The eviction priority of a layer, by what needs it. The layers of services are evicted last. */
 export const RANKS = { nothing: 0, revision: 1, service: 2 } as const;
 
 export interface NeededLayer {
@@ -44,13 +46,13 @@ const FILE = /^(?<key>[0-9a-f]{32}\.(?<id>[0-9a-f]{64}))\.(?<blob>[0-9a-f]{64})\
 const hexOf = (digest: string): string => digest.slice('sha256:'.length);
 const keyOf = (stack: string, id: string): string =>
   `${createHash('sha256').update(stack).digest('hex').slice(0, 32)}.${hexOf(id)}`;
-/** An upload takes room in steps of this size. */
+/** An upload reserves space in steps of this size. */
 const STEP_BYTES = 1024 * 1024;
 
 export class LayerStore {
   readonly #options: LayerStoreOptions;
   readonly #layers = new Map<string, StoredLayer>();
-  /** Of the layers, and of the room that unfinished ones have taken. */
+  /** The size of all layers, plus the space that unfinished uploads have reserved. */
   #bytes = 0;
   #ranks = new Map<string, number>();
   #uploads = 0;
@@ -61,7 +63,7 @@ export class LayerStore {
     this.#options = options;
   }
 
-  /** Removes what an earlier process has left unfinished. */
+  /** Indexes the stored layers, and removes the unfinished files of an earlier process. */
   start(): void {
     const { folder } = this.#options;
     this.#orWarn(() => {
@@ -76,19 +78,19 @@ export class LayerStore {
     this.#cancelCleaning?.();
   }
 
-  /** These layers do not expire. Replaces the last list. */
+  /** Marks these layers as needed, so that they do not expire. Replaces the previous list. */
   keep(needed: readonly NeededLayer[]): void {
     const highestLast = needed.toSorted((a, b) => a.rank - b.rank);
     this.#ranks = new Map(highestLast.map(({ stack, id, rank }) => [keyOf(stack, id), rank]));
   }
 
-  /** Does not count as a use. */
+  /** Does not update the layer's time of last use. */
   has(stack: string, id: string): boolean {
     const layer = this.#layers.get(keyOf(stack, id));
     return layer !== undefined && existsSync(join(this.#options.folder, layer.file));
   }
 
-  /** Counts as a use. `stack`: "" for images that no deploy has built. */
+  /** Updates the layer's time of last use. `stack` is "" for images that no deploy has built. */
   find(stack: string, id: string): StoredLayer | undefined {
     const { folder, clock } = this.#options;
     const layer = this.#layers.get(keyOf(stack, id));
@@ -103,7 +105,10 @@ export class LayerStore {
     }
   }
 
-  /** Returns the layer's id, and keeps it if that `isWanted`. Throws LAYERS_NO_ROOM, ARCHIVE_UNREADABLE. */
+  /**
+   * Reads a layer, and returns its id. Stores the layer only if `isWanted` accepts that id. Throws LAYERS_NO_ROOM,
+   * ARCHIVE_UNREADABLE.
+   */
   async add(stack: string, gzipped: AsyncIterable<Buffer>, isWanted: (id: string) => boolean): Promise<string> {
     const { folder, clock } = this.#options;
     const draft = join(folder, `draft-${++this.#uploads}`);
@@ -128,7 +133,7 @@ export class LayerStore {
       const handle = await open(draft, 'w', 0o600);
       const { bytes: id, files = '' } = await layerDigests(gunzipped(written(handle))).finally(() => handle.close());
       if (!isWanted(id) || this.find(stack, id)) return id;
-      // A file that a power failure has damaged is noticed when it is read, so it needs no sync.
+      // No fsync is needed: a file that a power failure has corrupted is detected when it is read.
       const file = `${keyOf(stack, id)}.${blob.digest('hex')}.${files}`;
       await rename(draft, join(folder, file));
       this.#index(file, size, clock.now());
@@ -141,7 +146,7 @@ export class LayerStore {
     }
   }
 
-  /** Throws LAYER_MISSING if the file is gone or damaged, and forgets the layer. */
+  /** If the file is missing or corrupt, removes the layer and throws LAYER_MISSING. */
   async *read(layer: StoredLayer): AsyncGenerator<Buffer> {
     const blob = createHash('sha256');
     try {
@@ -162,7 +167,7 @@ export class LayerStore {
     }
   }
 
-  /** Returns false for a file that is no layer, or a second one with its id. */
+  /** Returns false for a file that is not a layer, or that duplicates an indexed layer. */
   #index(file: string, size: number, usedAt: Millis): boolean {
     const { key, id, blob, files } = FILE.exec(file)?.groups ?? {};
     if (key === undefined || this.#layers.has(key)) return false;
@@ -181,7 +186,10 @@ export class LayerStore {
     this.#orWarn(() => rmSync(join(this.#options.folder, layer.file), { force: true }));
   }
 
-  /** Spares what a deploy is about to load, or an upload would push out its own first layers. */
+  /**
+   * Recently used layers are not evicted, since a deploy is about to load them. Otherwise an upload would evict its own
+   * first layers.
+   */
   #makeRoom(bytes: number): void {
     const inUseFrom = this.#options.clock.now() - limits.layers_in_use_ms;
     if (this.#fits(bytes)) return;
@@ -198,7 +206,7 @@ export class LayerStore {
     );
   }
 
-  /** Begins with the lowest rank, and there with the layer that was used longest ago. */
+  /** Evicts layers until `bytes` fit: the lowest rank first, and within a rank the least recently used. */
   #freeUp(bytes: number, mayGo: (layer: StoredLayer, rank: number) => boolean): void {
     const ranked = [...this.#layers]
       .map(([key, layer]) => ({ layer, rank: this.#ranks.get(key) ?? RANKS.nothing }))
@@ -210,7 +218,7 @@ export class LayerStore {
     }
   }
 
-  /** Also gives room back when others fill the disk. */
+  /** Periodically removes expired layers. Also frees space when other programs fill the disk. */
   #cleanLater(): void {
     const { clock } = this.#options;
     if (this.#cancelCleaning || this.#isStopped || this.#layers.size === 0) return;
@@ -224,7 +232,7 @@ export class LayerStore {
     });
   }
 
-  /** A cache that fails must not end the manager. */
+  /** The store is only a cache, so a disk error must not stop the manager. */
   #orWarn(work: () => void): void {
     try {
       work();

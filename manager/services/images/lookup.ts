@@ -1,4 +1,4 @@
-/** Asks registries about images, with as few of Docker Hub's counted pulls as possible. */
+/** Looks up images in registries, using as few of Docker Hub's rate-limited pulls as possible. */
 import type { Clock, Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { canonicalName } from '../../../model/image/pulled.js';
@@ -9,7 +9,7 @@ import type { Registry } from './digests.js';
 
 interface Options {
   engine: Registry;
-  /** Returns the digest, if Docker Hub shows it to this login. That does not count as a pull. */
+  /** Returns the digest, if Docker Hub shows it to this login. The request does not count as a pull. */
   peekDigest: (tag: { image: string; login: string }, signal: AbortSignal) => Promise<string | undefined>;
   store: Pick<Store, 'view'>;
   clock: Clock;
@@ -17,9 +17,12 @@ interface Options {
 
 export class RegistryLookup implements Registry {
   readonly #options: Options;
-  /** By canonical name. The platforms behind a digest never change. */
+  /** A cache, keyed by the canonical name with its digest. The platforms of a digest never change. */
   readonly #platforms = new Map<string, Platform[]>();
-  /** A firewall that drops the requests would otherwise delay each deploy. Monotonic. */
+  /**
+   * After a timeout, Docker Hub is not contacted directly until this monotonic time. A firewall that drops the requests
+   * would otherwise delay each deploy.
+   */
   #silentUntil: Millis = 0;
 
   constructor(options: Options) {

@@ -1,4 +1,4 @@
-/** The requests about images that a manager sends to nodes, through tunnels. */
+/** A client for the images in a node's engine, which a manager reaches through a tunnel. */
 import type { IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
 import { EngineFailure, type EngineClient, type Query } from '../../../engine/client.js';
@@ -19,14 +19,14 @@ export interface Reach {
 
 type NodeImage = InspectedImage & { Id?: string; Size?: number };
 
-/** All methods reject with any error of the node or of the way to it, and when the signal is aborted. */
+/** All methods reject with any error of the node or of the connection to it, and when the signal is aborted. */
 export class NodeImages {
   readonly #engine: EngineClient;
   readonly #pacer: Pacer;
   readonly #signal: AbortSignal;
   readonly #askLayers: (request: RequestOf<'image-layers'>) => Promise<ResultOf<'image-layers'>>;
 
-  /** The connection lasts as long as `use`. */
+  /** Connects to the node, calls `use`, and then closes the connection. */
   static async on<T>(
     { dial, callNode, pacer }: Reach,
     nodeId: string,
@@ -62,7 +62,10 @@ export class NodeImages {
     }
   }
 
-  /** A node of an older version does not say, so it has none. */
+  /**
+   * Returns how many of the lowest layers the node has. A node of an older version cannot tell, and counts as having
+   * none.
+   */
   async layers(request: RequestOf<'image-layers'>): Promise<ResultOf<'image-layers'>> {
     try {
       return await this.#askLayers(request);
@@ -72,14 +75,15 @@ export class NodeImages {
     }
   }
 
-  /** `image`: an id, or a name with a tag. Without one, the engine would send the images of all tags. */
+  /** `image` is an id, or a name with a tag. Without a tag, the engine would send the images of all tags. */
   save(image: string, query: Query = {}): Promise<Readable> {
     return this.#engine.stream('GET', `${pathOf(image)}/get`, { query, signal: this.#signal });
   }
 
   /**
-   * Returns what the engine then has under the name `image`. `isChecked`: this manager has compared the names with the
-   * content, so the node need not unpack the layers for that. Throws ENGINE_REFUSED, IMAGE_NOT_FOUND.
+   * Loads an archive, and returns what the engine then has under the name `image`. `isChecked` means that this manager
+   * has verified the names against the content, so the node need not unpack the layers for that. Throws ENGINE_REFUSED,
+   * IMAGE_NOT_FOUND.
    */
   async load(image: string, archive: Readable, { isChecked = false } = {}): Promise<InspectedImage> {
     const headers = { 'Content-Type': 'application/x-tar' };
@@ -88,7 +92,7 @@ export class NodeImages {
       { objectMode: false },
     );
     archive.on('error', (error) => upload.destroy(error));
-    upload.on('error', () => undefined); // it may break before it is read
+    upload.on('error', () => undefined); // the stream may fail before it is read
     try {
       const request = { query: { quiet: 1, checked: isChecked }, headers, upload, signal: this.#signal };
       checkLoaded(await textOf(await this.#engine.stream('POST', '/images/load', request)));

@@ -1,6 +1,7 @@
 /**
- * The loop that gives a new or returning manager the images of kept revisions, so that a rollback works after all
- * managers were replaced. It also regains from workers those that no manager has. No deploy waits for it.
+ * The leader's loop that copies the images of retained revisions to a new or returning manager, so that a rollback
+ * still works after all managers were replaced. It also recovers from workers the images that no manager has. This
+ * concerns only images that are never pulled, and no deploy waits for it.
  *
  * - Watches: managers, and services with images that are never pulled.
  * - Writes: `Cluster.lost_images`.
@@ -28,7 +29,7 @@ import {
 import type { ImageEngines } from './engines.js';
 
 const ALL = '';
-/** The images of running services go first. */
+/** Lets the images of running services be copied first. */
 const AFTER_CHANGE: Millis = 10_000;
 const LATER: Millis = 600_000;
 const ONLY_MANAGERS: Need = { services: new Set(), isAwaited: false };
@@ -45,7 +46,10 @@ interface Options extends LoopOptions {
 
 export class RevisionCopier extends KeyedLoop<Options> {
   readonly name = 'revision-copier';
-  /** Otherwise one source is enough, and engines keep the room that a prune has freed. */
+  /**
+   * Whether the next run copies the images to all managers. Otherwise one source is enough, so that engines keep the
+   * space that a prune has freed.
+   */
   #suppliesAll = false;
 
   protected enqueueAll(): void {
@@ -77,7 +81,7 @@ export class RevisionCopier extends KeyedLoop<Options> {
       } else if (!(await this.#regain(image, findings, nodes))) lost.push(image);
     }
     if (nodes.size < asked) this.#suppliesAll ||= suppliesAll;
-    // A node that has not answered may have them.
+    // A node that has not responded may have the images that seem lost.
     await this.#record(lost, { isCertain: nodes.size === asked });
   }
 
@@ -99,7 +103,7 @@ export class RevisionCopier extends KeyedLoop<Options> {
     }
   }
 
-  /** Tries each worker that has an image of that name. Returns false if there is none. */
+  /** Tries to copy the image from each worker that has an image of that name. Returns false if no worker has one. */
   async #regain(image: string, ofManagers: Map<string, Finding>, nodes: Set<Node>): Promise<boolean> {
     const offers = [...(await this.#ask(image, nodes, (node) => !isTrusted(node)))].filter(([, one]) => isFound(one));
     for (const offer of offers) {
@@ -120,7 +124,7 @@ export class RevisionCopier extends KeyedLoop<Options> {
     });
   }
 
-  /** After a failure, the node is left out of `nodes` until the next run. */
+  /** If the work fails, removes the node from `nodes`, so that it is skipped until the next run. */
   async #attempt(node: Node, nodes: Set<Node>, work: () => Promise<void>): Promise<void> {
     try {
       await work();
@@ -141,7 +145,7 @@ export class RevisionCopier extends KeyedLoop<Options> {
   async #copy(copy: Copy): Promise<void> {
     const { engines, measured } = this.options;
     const disk = measured.ofNode(copy.to)?.engine_disk;
-    // Somebody may have removed these images to make room.
+    // Postpone the copy if the disk is nearly full: somebody may have removed these images to free space.
     if (disk && isNearlyFull(disk)) this.#suppliesAll = true;
     else await this.jobs.inTime(limits.image_copy_ms, (signal) => engines.copy(copy, signal));
   }

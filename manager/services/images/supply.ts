@@ -1,4 +1,7 @@
-/** Moves layers between this manager's store and the engines of nodes. Uploads and the distributor share it. */
+/**
+ * Transfers image layers between this manager's layer store and the engines of nodes. Used by uploads and by the image
+ * distributor.
+ */
 import type { Query } from '../../../engine/client.js';
 import { pipeline } from 'node:stream';
 import { createGzip } from 'node:zlib';
@@ -23,7 +26,7 @@ import { NodeImages, type Reach } from './node-images.js';
 export interface SupplyOptions extends Reach {
   layers: LayerStore;
   catalog: ImageCatalog;
-  /** Of this manager. */
+  /** The id of this manager's node. */
   nodeId: string;
   log: Log;
 }
@@ -33,19 +36,22 @@ type PresentLayers = ResultOf<'image-layers'>;
 
 interface ReadOptions {
   query?: Query;
-  /** Gets the length of each piece of the engine's archive. */
+  /** Called with the size of each chunk of the engine's archive. */
   onBytes?: ((count: number) => void) | undefined;
 }
 
-/** The part of the store for an image of this name. */
+/** Returns the stack under which the layer store keeps the image's layers, or "" if no deploy has built the image. */
 export const stackOf = (image: string): string => builtStackOf(image) ?? '';
 
-/** Level 6 takes twice as long, for a tenth fewer bytes. A node or a user waits for this. */
+/** Level 6 takes twice as long, and saves only a tenth of the bytes. A node or a user is waiting for the result. */
 const GZIP_LEVEL = 2;
 
 export class LayerSupply {
   readonly options: SupplyOptions;
-  /** By the ids of images. Engines show a configuration only in the archive of the whole image. */
+  /**
+   * Cached image configurations, by image id. An engine provides a configuration only in the archive of the whole
+   * image.
+   */
   readonly #configs = new Map<string, string>();
 
   constructor(options: SupplyOptions) {
@@ -56,17 +62,20 @@ export class LayerSupply {
     return NodeImages.on(this.options, nodeId, signal, use);
   }
 
-  /** Returns the layers that the store lacks, each once. */
+  /** Returns the ids of the layers that the store lacks, without duplicates. */
   lacking(stack: string, ids: readonly string[]): string[] {
     return [...new Set(ids)].filter((id) => !this.options.layers.find(stack, id));
   }
 
-  /** Returns that of an image which was loaded or read lately. */
+  /** Returns the configuration of an image that was recently loaded or read. */
   configOf(imageId: string): string | undefined {
     return this.#configs.get(imageId);
   }
 
-  /** Reads an image from a manager's engine, and stores those of its layers that are `wanted`. Throws LAYERS_NO_ROOM. */
+  /**
+   * Reads an image from a manager's engine, stores its `wanted` layers, and caches its configuration. Throws
+   * LAYERS_NO_ROOM.
+   */
   async fetch(
     source: NodeImages,
     imageId: string,
@@ -78,7 +87,10 @@ export class LayerSupply {
     if (config !== undefined) this.#remember(imageId, config);
   }
 
-  /** The same from any node. Layers are stored under their true digests. Returns the configuration, unchecked. */
+  /**
+   * Reads an image from any node, and stores its `wanted` layers under the digests of their actual content. Returns the
+   * configuration, which is not verified.
+   */
   async read(
     source: NodeImages,
     image: string,
@@ -102,7 +114,7 @@ export class LayerSupply {
   }
 
   /**
-   * Returns the image from the store, and enters it in the catalog. Its names are checked against digests that this
+   * Builds the image from stored layers, and adds it to the catalog. Its names are verified against digests that this
    * manager has computed itself. Throws ARCHIVE_UNREADABLE, LAYER_MISSING, IMAGE_NOT_AS_NAMED.
    */
   assemble(names: readonly ImageName[], config: string, { isTrusted }: { isTrusted: boolean }): StoredImage {
@@ -117,7 +129,7 @@ export class LayerSupply {
     return image;
   }
 
-  /** Returns the lowest `count` layers of an image, or all. Throws ARCHIVE_UNREADABLE, LAYER_MISSING. */
+  /** Returns the lowest `count` layers of an image, by default all. Throws ARCHIVE_UNREADABLE, LAYER_MISSING. */
   layersOf(stack: string, config: string, count?: number): StoredLayer[] {
     const ids = layersIn(config);
     if (!ids) throw swarmError('ARCHIVE_UNREADABLE', { why: 'the configuration of the image is invalid' });
@@ -132,7 +144,10 @@ export class LayerSupply {
     return this.#loadIf(() => true, nodeId, image, signal);
   }
 
-  /** Loads a partial image, unless the node has its layers, or is too old to remove it afterwards. */
+  /**
+   * Loads a partial image (the layers of an unfinished upload), unless the node has these layers, or is too old to
+   * remove the partial image afterwards.
+   */
   preload(nodeId: string, image: StoredImage, signal: AbortSignal): Promise<void> {
     const isDue = ({ present, partial }: PresentLayers): boolean =>
       partial !== undefined && present < image.layers.length;
@@ -157,7 +172,7 @@ export class LayerSupply {
     });
   }
 
-  /** Sends the layers that the node lacks, and all if its engine does not accept that. */
+  /** Sends only the layers that the node lacks. If its engine rejects that, sends all layers. */
   async #send(nodeId: string, node: NodeImages, image: StoredImage, present: number): Promise<void> {
     const { layers, log } = this.options;
     const [name = ''] = image.names;
@@ -165,7 +180,8 @@ export class LayerSupply {
     const send = (sent: readonly StoredLayer[]) => node.load(name, archiveOf(sent), { isChecked: true });
     try {
       if (!isIncomplete(await send(image.layers.slice(present)))) return;
-      // containerd knows a layer by its compressed bytes. It has the lower ones in another form, as from a registry.
+      // containerd identifies a layer by its compressed bytes. It has the lower layers in another compression, for
+      // example from a registry, so send them too.
       if (!isIncomplete(await send(image.layers.slice(0, present)))) return;
     } catch (error) {
       if (present === 0 || !isRefusal(error)) throw error;

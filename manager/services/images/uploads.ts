@@ -1,4 +1,8 @@
-/** This manager's side of model/image/layers.ts. README.md says who may use which layers. */
+/**
+ * Serves uploads of images to this manager (the protocol is in model/image/layers.ts). A client asks which layers are
+ * missing, sends them, and then has the image loaded on the nodes. Layers are stored per stack, so a user who is
+ * restricted to some stacks cannot use the layers of others.
+ */
 import type { Clock } from '../../../lib/clock.js';
 import { messageOf, swarmError } from '../../../lib/errors.js';
 import { newId } from '../../../lib/id.js';
@@ -98,7 +102,10 @@ export class LayerUploads implements ImageUploads {
     }
   }
 
-  /** Throws STACK_REFUSED, UNCONFINED. */
+  /**
+   * Checks that the caller may use the image's name, and returns the stack to which the image belongs. Throws
+   * STACK_REFUSED, UNCONFINED.
+   */
   #checkedStack(image: string, { caller }: Call): string {
     const holder = limitedHolder(caller);
     if (holder) this.#options.holders().checkImageName(holder, image);

@@ -1,4 +1,7 @@
-/** Decides what follows from the answers of a routed service's canaries. Pure, apart from reading the samples. */
+/**
+ * Canary analysis: compares the HTTP responses ("answers") of a routed service's canaries with those of its stable
+ * tasks, to allow a promotion or abort the update. Pure, apart from reading the nodes' samples.
+ */
 import type { Millis } from '../../../lib/clock.js';
 import { routePortsOf } from '../../../model/route/ports.js';
 import { canaryVerdict, type CanaryVerdict } from '../../../model/service/canary-verdict.js';
@@ -9,12 +12,13 @@ import { rulesOf } from '../../rules/tasks/update-rules.js';
 import { dismiss } from './slot.js';
 import { pauseOrRollBack } from './update.js';
 
-/** Samples pass the store by, so nothing else causes the next decision. */
+/** Samples do not pass through the store, so no event triggers the next decision. */
 const LOOK_EVERY: Millis = 2_000;
 
+/** `knownUntil` is the time up to which samples have arrived. */
 export type Judged = CanaryVerdict & { knownUntil: Millis };
 
-/** Returns undefined if answers do not count for this service. */
+/** Returns undefined if the analysis does not apply to this service. */
 export function judgeAnswers(plan: Plan, service: Service): Judged | undefined {
   const { answers } = plan;
   const { spec } = service;
@@ -24,11 +28,14 @@ export function judgeAnswers(plan: Plan, service: Service): Judged | undefined {
   return { ...canaryVerdict(answers.ofTrial(service)), knownUntil: answers.knownUntil() };
 }
 
-/** Whether the answers up to the end of a hold are known, and leave no doubt. */
+/** Whether the samples cover the time up to the end of the canaries' hold, and raise no doubt. */
 export const allowsPromotion = (judged: Judged | undefined, holdEnd: Millis): boolean =>
   !judged || (judged.kind !== 'doubtful' && judged.knownUntil >= holdEnd);
 
-/** The canaries keep the figures, for `service ps` and the alert. */
+/**
+ * Pauses or rolls back the update, and stops the canaries. Their status keeps the figures, for `service ps` and the
+ * alert.
+ */
 export function abortForAnswers(plan: Plan, service: Service, canaries: readonly Task[], figures: string): void {
   const why = `canaries answered worse than the stable tasks: ${figures}`;
   pauseOrRollBack(plan, service, { because: `because its ${why}`, reason_code: 'answered_worse' });

@@ -1,9 +1,11 @@
 /**
- * Decides about an update with canaries, until its version is promoted. Then update.ts continues.
+ * Reconciles an update with canaries (tasks of the new version that run beside the old tasks) until the version is
+ * promoted. Then update.ts continues. The phases are `starting`, `holding` (all canaries serve, and wait for their
+ * promotion), `switched` (only canaries get traffic; only if every slot has one) and `promoted`.
  *
- * The canaries of a slot are tended like a slot of their own, which runs the new version. The slot's other tasks keep
- * the stable version (slot-version.ts). So each side is restarted and moved by the usual rules, and neither ever stops
- * for the other. The hold is stored, so a new leader continues it.
+ * The canaries of a slot (a replica's number) are reconciled like a separate slot that runs the new version, while the
+ * slot's other tasks keep the stable version (slot-version.ts). So each side is restarted and moved by the usual rules,
+ * and neither is ever stopped for the other. The phase is stored, so a new leader continues it.
  */
 import { nanosToMillis, parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { groupBy } from '../../../lib/group-by.js';
@@ -32,7 +34,7 @@ import { awaitsReadiness, overdueOf } from './unready.js';
 import { failureOf, pauseOrRollBack, setStatus, turnsTaken, type Failure } from './update.js';
 import { stopVoluntarily } from './voluntary-stop.js';
 
-/** An update with canaries that is not over. */
+/** An update with canaries that is in progress. */
 interface Trial {
   service: Service;
   config: Canary;
@@ -44,8 +46,8 @@ interface Trial {
 }
 
 /**
- * Stores that an update with canaries begins. It must do so before any slot gets the new version. Returns whether it
- * changed the service.
+ * Records the start of an update with canaries. This must happen before any slot gets the new version. Returns whether
+ * it changed the service.
  */
 export function beginCanaries(plan: Plan, service: Service): boolean {
   const { spec, update_status: status } = service;
@@ -59,8 +61,8 @@ export function beginCanaries(plan: Plan, service: Service): boolean {
 }
 
 /**
- * Whether the update replaces tasks by ones that do something else, and there is a stable version to keep. A forced
- * restart or another placement brings nothing to try.
+ * Whether the update changes what the tasks run, and there is a stable version to keep. A forced restart or a new
+ * placement gives canaries nothing to test.
  */
 function bringsNews(service: Service, view: StoreView): boolean {
   const isOld = (task: Task): boolean => isWanted(task) && isDirty(task, service, view) && differs(task.spec, service);
@@ -76,7 +78,7 @@ function differsFromStable(service: Service, view: StoreView): boolean {
   return stable !== undefined && differs(stable.spec.task_template, service);
 }
 
-/** Whether a version that should have canaries came while the service was stopped. */
+/** Whether a version that should have canaries was deployed while the service was stopped. */
 export function missedCanaries(service: Service, view: StoreView): boolean {
   if (!service.spec.canary || service.update_status || wantsNoTasks(service)) return false;
   const last = [...view.tasks.byService(service.id)].findLast((task) => !task.canary);
@@ -84,8 +86,8 @@ export function missedCanaries(service: Service, view: StoreView): boolean {
 }
 
 /**
- * Ends the hold of a stopped service, so that its time counts again after the start. After a switch, no old tasks are
- * left to return to. Returns whether it changed the service.
+ * Ends the hold of a stopped service, so that its timer restarts when the service is started. In the phase `switched`,
+ * promotes the canaries, since no old tasks are left to return to. Returns whether it changed the service.
  */
 export function suspendCanaries(plan: Plan, service: Service): boolean {
   const phase = canaryPhase(service);
@@ -95,8 +97,8 @@ export function suspendCanaries(plan: Plan, service: Service): boolean {
 }
 
 /**
- * Makes ordinary tasks of promoted canaries, and stops those that have lost their purpose: after an abort, a failure or
- * a newer version. Returns whether it changed any.
+ * Turns promoted canaries into ordinary tasks, and stops canaries that are obsolete after an abort, a failure or a
+ * newer version. Returns whether it changed any task.
  */
 export function settleCanaries(plan: Plan, service: Service): boolean {
   const phase = canaryPhase(service);
@@ -108,11 +110,11 @@ export function settleCanaries(plan: Plan, service: Service): boolean {
   return plan.changes.length > 0;
 }
 
-/** Takes the next step. Call it only when the stable slots need no changes. */
+/** Takes the next step of the canary phase. Call it only when the stable slots need no changes. */
 export function tryCanaries(plan: Plan, service: Service, stable: readonly Slot[]): void {
   const { canary: config } = service.spec;
   const status = service.update_status?.canary;
-  // A user who takes the setting away asks for an ordinary update.
+  // If a user removes the canary setting, the update continues as an ordinary one.
   if (!config || !status) return plan.updateService(inPhase(service, 'promoted', plan.now));
   plan.isAttentive = true;
   const trial: Trial = { service, config, status, stable, canaries: canarySlots(plan, service, config, stable) };
@@ -121,7 +123,7 @@ export function tryCanaries(plan: Plan, service: Service, stable: readonly Slot[
   if (failure) return pauseOrRollBack(plan, service, failure);
   const answers = judgeAnswers(plan, service);
   if (answers?.kind === 'worse') return abortForAnswers(plan, service, wantedOf(trial.canaries), answers.figures);
-  // That is within the limits, but the time for the promotion counts again.
+  // The failures are within the allowed ratio, but the timer for the promotion restarts.
   if (status.phase === 'holding' && hasFaltered(trial.canaries))
     return plan.updateService(inPhase(service, 'starting', plan.now));
   if (status.phase === 'switched' && isOver(plan, status, rulesOf(service).monitor)) return retireStable(plan, trial);
@@ -134,8 +136,8 @@ export function tryCanaries(plan: Plan, service: Service, stable: readonly Slot[
 }
 
 /**
- * Returns the canaries by slot, with empty slots where one is missing. Stops the surplus ones. Slots keep the canary
- * that they have, so that scaling replaces as few as possible.
+ * Returns the canaries by slot, with an empty slot where a canary is missing, and removes surplus canaries. Slots that
+ * already have a canary are preferred, so that scaling replaces as few as possible.
  */
 function canarySlots(plan: Plan, service: Service, { tasks }: Canary, stable: readonly Slot[]): Slot[] {
   const canaries = [...plan.view.tasks.byService(service.id)].filter((task) => task.canary);
@@ -149,7 +151,7 @@ function canarySlots(plan: Plan, service: Service, { tasks }: Canary, stable: re
   return chosen;
 }
 
-/** Canaries of earlier versions, and of an earlier attempt with this one, are only history. */
+/** False for canaries of earlier versions, or of an earlier attempt with this version. */
 function isOfTrial(task: Task, service: Service, view: StoreView): boolean {
   if (task.desired_state === 'remove' || isDirty(task, service, view)) return false;
   return isWanted(task) || task.created_at >= (service.update_status?.started_at ?? '');
@@ -171,16 +173,19 @@ function tendCanary(plan: Plan, service: Service, slot: Slot): void {
   } else if (!isGivenUp(plan, service, slot)) fillSlot(plan, service, slot);
 }
 
-/** Whether the slot's canary has ended, and its restart policy allows no other. */
+/** Whether the slot's canary has exited, and its restart policy allows no replacement. */
 function isGivenUp({ view, now }: Plan, service: Service, { tasks }: Slot): boolean {
   const tried = tasks.filter((task) => isOfTrial(task, service, view));
   return slotState(tried, service, now) === 'finished';
 }
 
-/** Returns why the version has failed. Unlike in a rolling update, a failure counts however late it comes. */
+/**
+ * Returns why the new version has failed, if it has. Unlike in a rolling update, a failure counts however late it
+ * occurs.
+ */
 function judge(plan: Plan, { service, canaries }: Trial): Failure | undefined {
   const { failureAction, maxFailureRatio } = rulesOf(service);
-  // Without any canary left, nothing could ever be promoted.
+  // If no canary is left, nothing could ever be promoted.
   const isHopeless = canaries.every((slot) => isGivenUp(plan, service, slot));
   if (failureAction === 'continue' && !isHopeless) return undefined;
   const failures = canaries.flatMap((slot) => {
@@ -191,7 +196,9 @@ function judge(plan: Plan, { service, canaries }: Trial): Failure | undefined {
   return isHopeless || failures.length > maxFailureRatio * canaries.length ? failures.at(-1) : undefined;
 }
 
-/** Returns the failure of a canary that has not begun to serve in time, as when no node has room for it. */
+/**
+ * Returns the failure of a canary that has not started in time, for example because no node has the resources for it.
+ */
 function lateOf(plan: Plan, tasks: readonly Task[]): Failure | undefined {
   const wanted = tasks.filter(isWanted);
   const [task] = wanted;
@@ -203,14 +210,14 @@ function lateOf(plan: Plan, tasks: readonly Task[]): Failure | undefined {
   return { culprit: task, because, reason_code: 'task_failed' };
 }
 
-/** Whether the time has passed. If not, the next decision comes then. */
+/** Whether `duration` has passed after `since`. If not, schedules a reconciliation for that time. */
 function isOver(plan: Plan, { since }: { since: string }, time: Millis): boolean {
   const until = waitsUntil(parseTime(since), time, plan.now);
   if (until > plan.now) plan.wake(until);
   return until <= plan.now;
 }
 
-/** Begins the hold when all canaries serve, and promotes them when its time is over. */
+/** Begins the hold when all canaries serve, and promotes them when `promote_after` has passed. */
 function hold(plan: Plan, { service, config, status, canaries }: Trial, answers: Judged | undefined): void {
   const alive = canaries.filter((slot) => !isGivenUp(plan, service, slot));
   const isServing = (task: Task): boolean => isWanted(task) && isUp(task) && !isLost(task, plan.view);
@@ -231,8 +238,8 @@ function promoteByTime(plan: Plan, service: Service, answers: Judged | undefined
 }
 
 /**
- * Stops the old tasks after a switch. Each canary first becomes an ordinary task, so that an abort at any moment finds a
- * task in each slot.
+ * Stops the old tasks at the end of the phase `switched`. Each canary first becomes an ordinary task, so that an abort
+ * at any moment finds a task in each slot.
  */
 function retireStable(plan: Plan, { service, stable, canaries }: Trial): void {
   const successors = new Map(canaries.map((slot) => [numberOf(slot), wantedOf([slot])]));

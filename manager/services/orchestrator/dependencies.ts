@@ -1,8 +1,8 @@
 /**
- * Decides whether a service may start tasks of its present version, by its `depends_on` (Compose Specification,
+ * Decides whether a service may start tasks of its current version, by its `depends_on` (Compose Specification,
  * "depends_on"). Until it may, its tasks stay in the state `new` and show what they wait for, and its rolling update
- * does not begin. Once one task of the version has left the state `new`, only its restarts may wait again (outage.ts).
- * A rollback to a version that has run never waits.
+ * does not begin. Once one task of the version has left the state `new`, only restarts may wait again (outage.ts). A
+ * rollback to a version that has run before never waits.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { groupBy } from '../../../lib/group-by.js';
@@ -32,10 +32,10 @@ import { sideOf } from './reap.js';
 import { givenUpAt, slotState } from './slot.js';
 import { awaitsDependent } from './voluntary-stop.js';
 
-/** Limits how often a message with a count is written. In a large service, the count changes with every task. */
+/** Throttles status messages that contain a count. In a large service, the count changes with every task. */
 const MESSAGE_PERIOD_MS: Millis = 1_000;
 
-/** Returns what the service waits for. Undefined: its tasks may start. */
+/** Returns the dependencies that the service waits for, or undefined if its tasks may start. */
 export function waitsOf(moment: Moment, service: Service): Waits | undefined {
   const { depends_on } = service.spec;
   if (depends_on.length === 0 || isLetThrough(service, moment.view)) return undefined;
@@ -52,7 +52,10 @@ export function waitsOf(moment: Moment, service: Service): Waits | undefined {
   };
 }
 
-/** Passes waiting tasks that have their addresses on to the scheduler, or updates what they still wait for. */
+/**
+ * Moves tasks from `new` to `pending`, where the scheduler takes them, once they have their addresses and nothing
+ * blocks them. Otherwise updates the status that says what they wait for.
+ */
 export function admit(plan: Plan, service: Service): void {
   const { view } = plan;
   for (const task of view.tasks.byService(service.id)) {
@@ -60,7 +63,7 @@ export function admit(plan: Plan, service: Service): void {
     if (task.status.state !== 'new' || !isWanted(task)) continue;
     const isOutdated = isDirty(task, service, view);
     const hasWaited = taskReason(task.status) === 'awaits_dependencies';
-    // Its version may never have met its dependencies. The next decision replaces it.
+    // The task's version may never have met its dependencies. The next reconciliation replaces the task.
     if (
       isOutdated &&
       hasWaited &&
@@ -86,13 +89,13 @@ export function admit(plan: Plan, service: Service): void {
 }
 
 /**
- * Whether a service that is stopped or scaled to 0 must keep its tasks for a while. Services that depend on it, also
- * through others, are stopping too, and their tasks may need it until they have ended.
+ * Whether a service that is stopped or scaled to 0 must keep its tasks for now. Services that depend on it, directly or
+ * indirectly, are stopping too, and their tasks may need it until they have terminated.
  */
 export function waitsForDependents(plan: Plan, service: Service): boolean {
   const { view, now } = plan;
   if (!wantsNoTasks(service) || ![...view.tasks.byService(service.id)].some(isWanted)) return false;
-  // In a cycle, which managers refuse, all would wait for each other.
+  // Ignore dependency cycles, in which all services would wait for each other. Managers reject them anyway.
   const dependents = [...view.services.values()].filter(
     (other) =>
       wantsNoTasks(other) && dependsOn(other, service.spec.name, view) && !dependsOn(service, other.spec.name, view),
@@ -105,7 +108,7 @@ export function waitsForDependents(plan: Plan, service: Service): boolean {
   return true;
 }
 
-/** Whether the service depends on the other one, directly or indirectly. */
+/** Whether the service depends on the service `name`, directly or indirectly. */
 function dependsOn({ spec }: Service, name: string, view: StoreView, seen = new Set<string>()): boolean {
   return spec.depends_on.some((dependency) => {
     if (dependency.service === name) return true;
@@ -122,12 +125,12 @@ function isLetThrough(service: Service, view: StoreView): boolean {
   return hasLetThrough(service, view, (task) => !isDirty(task, service, view));
 }
 
-/** A forced restart and a run of a schedule bring no new code, so the migrations of others do not concern them. */
+/** A forced restart or a scheduled run brings no new code, so it need not wait for the migrations of other services. */
 const hasStartedBefore = (service: Service, view: StoreView): boolean =>
   hasLetThrough(service, view, (task) => isSameTask(task.spec, service.spec.task_template));
 
 function hasLetThrough({ id }: Service, view: StoreView, isOfVersion: (task: Task) => boolean): boolean {
-  // A version that is deployed a second time waits again, although its tasks of the first time may still be stored.
+  // A version that is deployed a second time waits again, although tasks from its first deploy may still be stored.
   const since = lastTaskChange(view.serviceRevisions.byService(id))?.spec_version.index ?? 0;
   const isOfThisTime = (task: Task): boolean => isWanted(task) || task.spec_version.index >= since;
   for (const task of view.tasks.byService(id))
@@ -136,12 +139,13 @@ function hasLetThrough({ id }: Service, view: StoreView, isOfVersion: (task: Tas
 }
 
 /**
- * Whether this task, or an earlier one of its version, has left the state `new`. The earlier one may already be
+ * Whether this task, or a predecessor of the same version, has left the state `new`. The predecessor may already be
  * deleted.
  */
 export const hasBeenPastNew = ({ status, ran_well, crashes }: Task): boolean =>
   isAfter(status.state, 'new') || ran_well || crashes > 0;
 
+/** An unmet dependency. `what` completes "waiting for", and `count` is the progress, or "" if there is none to show. */
 interface Unmet {
   what: string;
   count: string;
@@ -169,8 +173,9 @@ function unmetOf(dependency: ServiceDependency, dependent: Service, moment: Mome
 }
 
 /**
- * Whether the dependency was rolled back behind a version that the dependent's present one needs. New code needs its
- * migration. It is taken to need a running service in a certain version only if one deploy brought both.
+ * Whether the dependency was rolled back to before a version that the dependent's current version needs. New code
+ * always needs its migration. It is assumed to need a particular version of a running service only if one deploy
+ * brought both versions.
  */
 function needsWhatWasUndone(
   dependent: Service,
@@ -188,7 +193,10 @@ function needsWhatWasUndone(
   return condition === 'completed' || (isSameStack && cameTogether);
 }
 
-/** The same for a service that the rollback of its stack has created again. Only the stack has its history. */
+/**
+ * The check of `needsRolledBackVersion` for a dependent that a rollback of its stack has created again. Only the
+ * stack's revisions have its history.
+ */
 function returnsWithout(
   { spec, stack_revision }: ServiceRevision,
   dependency: Service,
@@ -202,7 +210,7 @@ function returnsWithout(
   return isBehind(history, dependency.spec, spec, { together: condition !== 'completed' });
 }
 
-/** Returns how many of the service's slots or nodes meet the condition, and how many must. */
+/** Returns how many of the service's slots or nodes meet the condition (`met`), and how many must (`of`). */
 function tally(condition: ServiceDependency['condition'], service: Service, view: StoreView) {
   const places = new Set<string | number>();
   const nodes = isGlobal(service) ? nodesOf(service, view) : undefined;
@@ -211,12 +219,12 @@ function tally(condition: ServiceDependency['condition'], service: Service, view
     if (meets(condition, task, service, view)) places.add(nodes ? task.node_id : task.slot);
   }
   // A global service without any node meets no condition. A replicated service is scaled to 0 on purpose, so it meets
-  // all.
+  // every condition.
   const of = nodes ? Math.max(1, nodes.size) : slotsOf(condition, service);
   return { met: Math.min(places.size, of), of };
 }
 
-/** Returns how many slots or nodes get no more tasks because of the restart policy, although their work is not done. */
+/** Returns how many slots or nodes the restart policy has given up on before their work was done. */
 function givenUp({ view, now }: Moment, service: Service): number {
   const slots = groupBy(view.tasks.byService(service.id), (task) => task.slot || task.node_id);
   const isGivenUp = (tasks: readonly Task[]): boolean =>

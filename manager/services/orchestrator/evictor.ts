@@ -1,12 +1,12 @@
 /**
- * The evictor: stops tasks on nodes that have become too small for them. (The orchestrator handles constraints and
- * platforms.)
+ * The evictor: stops tasks on nodes whose resources no longer cover the tasks' reservations. (The orchestrator handles
+ * constraints and platforms.)
  *
- * - Owns: the rule that an active node has what its wanted tasks reserve.
+ * - Owns: the invariant that an active node has the resources that its tasks reserve.
  * - Watches: nodes whose resources or availability change.
- * - Writes: `desired_state` of tasks that must stop, with the reason. The orchestrator creates their successors, as for
- *   any stopped task.
- * - Never: checks unchanged nodes, except once at its start; stops more tasks than necessary; stops a task without
+ * - Writes: `desired_state` of the evicted tasks, with the reason. The orchestrator replaces them, like any stopped
+ *   task.
+ * - Never: checks unchanged nodes, except once when it starts; stops more tasks than necessary; stops a task without
  *   reservations.
  */
 import type { Millis } from '../../../lib/clock.js';
@@ -18,11 +18,11 @@ import type { Watches } from '../../store/watches.js';
 import { withoutRoom } from './room.js';
 
 /**
- * The scheduler may just have placed a task according to the node's old resources. After this time, that task is
- * stored.
+ * A changed node is checked again after this delay, since the scheduler may be about to commit a placement that is
+ * based on the node's old resources.
  */
 const SECOND_LOOK_MS: Millis = 10_000;
-/** Prefix of the key for the second check. With the same key, the first check would cancel the timer. */
+/** The key prefix for the second check. With the same key, the first check would cancel the timer. */
 const AGAIN = 'again ';
 
 const stopped = (task: Task): Task => ({

@@ -1,6 +1,6 @@
 /**
- * Finds the tasks that decide how an unfinished update continues. The reaper keeps them, however small the history
- * limit is. Without them, the update would miss its failures. Pure.
+ * Finds the tasks that an unfinished update needs in order to decide how it continues. The task reaper keeps them,
+ * however small the history limit is, or the update would miss its failures. Pure.
  */
 import { isJob } from '../../../model/service/job-runs.js';
 import type { Service, Task } from '../../../proto/types.js';
@@ -10,13 +10,13 @@ import { endedByItself, isDirty } from '../../rules/tasks/task.js';
 import type { StoreView } from '../../store/types.js';
 import { isOfUpdate, settledAt } from './update.js';
 
-/** Whether the service's update still has work to do, or can be continued. */
+/** Whether the service's update is in progress, or is paused and can be resumed. */
 export function isUnfinished({ update_status: status }: Service): boolean {
   const state = status?.state ?? 'none';
   return state !== 'none' && state !== 'completed' && state !== 'rollback_completed';
 }
 
-/** `tasks`: those of a slot, oldest first. Returns a few tasks at most, however often the slot has failed. */
+/** `tasks` are the tasks of one slot, oldest first. Returns only a few of them, however often the slot has failed. */
 export function evidenceOf(tasks: readonly Task[], service: Service, view: StoreView): Set<Task> {
   const newest = tasks.at(-1);
   const isToBegin = newest !== undefined && !isJob(service) && isDirty(newest, service, view);
@@ -25,7 +25,7 @@ export function evidenceOf(tasks: readonly Task[], service: Service, view: Store
   const fresh = tasks.findIndex((task) => isOfUpdate(task, service, since, view));
   const verdict = tasks.find((task) => isOfUpdate(task, service, since, view) && settledAt(task) !== undefined);
   const before = versionBefore(service);
-  // This task shows how the version before has done. The next update may begin before this one has shown a result.
+  // This task shows whether the previous version worked. The next update may begin before the current one has a result.
   const witness = before && tasks.findLast((task) => task.running_since !== '' && !isDirty(task, before, view));
   const known = [
     witness,

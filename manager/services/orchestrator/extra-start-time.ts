@@ -1,8 +1,8 @@
 /**
- * Decides how much longer than its health check allows a new task may take to become healthy. A task that is stopped in
- * the middle of a slow start would be stopped there again and again, so each try gets more time. Once a task has
- * become healthy, the next ones get only what it has shown to need. So a bad release is found out about as soon as
- * without extra time.
+ * Computes how much extra time a new task gets to become healthy, beyond what its health check allows. A task that is
+ * killed during a slow start would be killed at the same point again and again, so each attempt gets more time. Once a
+ * task has become healthy, later tasks get only what that task needed, with a margin. So a bad release is detected
+ * about as fast as without extra time.
  */
 import { millisToNanos, type Nanos } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -11,12 +11,12 @@ import type { Service, Task } from '../../../proto/types.js';
 import type { Plan } from '../../rules/tasks/plan.js';
 import { isDirty } from '../../rules/tasks/task.js';
 
-/** Few long tries interrupt a migration less often than many short ones. */
+/** A few long attempts interrupt a migration less often than many short ones. */
 const GROWTH = 4;
 /** The next start may be slower than the last one. */
 const MARGIN = 2;
 
-/** `slot`: the tasks before the new one, the oldest first. */
+/** `slotTasks` are the earlier tasks of the new task's slot, oldest first. */
 export function extraStartTime(plan: Plan, slot: readonly Task[], service: Service): Nanos {
   const { view } = plan;
   const ofVersion = slot.filter((task) => !isDirty(task, service, view));

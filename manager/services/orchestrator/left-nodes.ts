@@ -1,4 +1,7 @@
-/** Ends the tasks of nodes that have left the cluster. Such a node removes its containers, but reports nothing more. */
+/**
+ * Marks the tasks of nodes that have left the cluster as terminated. Such a node removes its containers, but sends no
+ * more status reports.
+ */
 import { rfc3339, type Millis } from '../../../lib/clock.js';
 import { isAtLeast } from '../../../model/task/state.js';
 import type { Task, TaskStatus } from '../../../proto/types.js';
@@ -6,8 +9,8 @@ import type { Plan } from '../../rules/tasks/plan.js';
 import { hasEnded, returnsUntil } from '../../rules/tasks/task.js';
 
 /**
- * Stores these tasks as `shutdown`, so they do not count as failed. A job's task waits as on any node that is down: it
- * may work until its grace period is over, and its successor must not do the same work meanwhile.
+ * Sets the state `shutdown`, so that the tasks do not count as failed. A job's task first waits, as on any node that is
+ * down: it may keep working until its grace period ends, and its replacement must not do the same work meanwhile.
  */
 export function endTasksOfLeftNodes(plan: Plan, tasks: Iterable<Task>): void {
   const { view, now } = plan;

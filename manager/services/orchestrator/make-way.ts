@@ -1,4 +1,7 @@
-/** Resolves a start-first update that has no place for both the old task and the new one. It would wait forever. */
+/**
+ * Falls back to stop-first when a start-first update has no room for both the old task and its successor. Otherwise the
+ * update would wait forever.
+ */
 import type { Millis } from '../../../lib/clock.js';
 import { taskReason } from '../../../model/reasons.js';
 import { isWanted } from '../../../model/task/state.js';
@@ -9,12 +12,12 @@ import { rulesOf } from '../../rules/tasks/update-rules.js';
 import type { StoreView } from '../../store/types.js';
 import { stopVoluntarily } from './voluntary-stop.js';
 
-const CHECK_MS: Millis = 10_000; // no event reports that tasks of other services have freed room
+const CHECK_MS: Millis = 10_000; // no event reports that other services have freed resources
 
 /**
- * Lets the successor follow the old task if it fits in that task's place. The successor is prepared there before the
- * old task stops. As many tasks do this at once as the service's updates replace. If they replace all at once, only one
- * does, because a user who chooses start-first wants a service without interruptions.
+ * If the successor fits in the old task's place, lets it take that place: it is prepared there, and then the old task
+ * stops. This leaves a gap without a running task, so at most the update's `parallelism` slots do it at once. With
+ * unlimited parallelism only one does, since a user who chooses start-first wants no interruption.
  */
 export function makeWay(plan: Plan, service: Service, old: Task, successor: Task): void {
   const { view } = plan;
@@ -27,14 +30,14 @@ export function makeWay(plan: Plan, service: Service, old: Task, successor: Task
   else plan.follow(successor, old);
 }
 
-/** Whether the old task occupies what the successor waits for: room on its node, a port, or addresses. */
+/** Whether the old task holds what the successor waits for: resources on its node, a port, or addresses. */
 function isInTheWay(view: StoreView, old: Task, successor: Task): boolean {
   if (successor.status.state === 'new') return old.networks.length > 0;
   const isOnAnotherNode = successor.node_id !== '' && successor.node_id !== old.node_id;
   return !isOnAnotherNode && fitsOn(view, successor, old.node_id, old);
 }
 
-/** Returns how many slots have no running task because their old one stopped first, or will soon have none. */
+/** Returns how many slots have no running task, or soon will have none, because their old task stops first. */
 function gapsOf(service: Service, view: StoreView): number {
   const open = new Set<number | string>();
   for (const task of view.tasks.byService(service.id)) {

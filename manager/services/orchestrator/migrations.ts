@@ -1,13 +1,13 @@
 /**
- * Finds the jobs of `x-pre-deploy` that a service waits for through others. An old task of a dependency meets
- * `depends_on`, so the dependent's new code would otherwise start before the migration. The rule is not written into
- * specifications, because every change of a job's specification runs the job again.
+ * Finds the migration jobs (`x-pre-deploy`) on which a service depends indirectly. An old task of a dependency
+ * satisfies `depends_on`, so the dependent's new code would otherwise start before the migration. The rule is not
+ * written into specifications, because every change of a job's specification runs the job again.
  */
 import { PRE_DEPLOY_LABEL } from '../../../model/labels.js';
 import type { Service, ServiceDependency } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 
-/** Leaves out those that the service names itself. */
+/** Omits the migrations that the service's own `depends_on` names. */
 export function inheritedMigrations({ spec }: Service, view: StoreView): ServiceDependency[] {
   const reached = new Set(spec.depends_on.map(({ service }) => service));
   const jobs: ServiceDependency[] = [];

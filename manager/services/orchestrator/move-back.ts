@@ -1,6 +1,7 @@
 /**
- * Undoes a move whose old task has already stopped, as with stop-first or for the move of a volume. If its replacements
- * cannot run, the slot gets a task on the old node again, even if that is drained. Pure.
+ * Undoes the move of a task to another node when the old task has already stopped, as with stop-first or the move of a
+ * volume. If the replacements cannot run, the slot gets a task on the old node again, even if that node is drained.
+ * That task has `move_failure` set. Pure.
  */
 import { failureOf, LOOP_MIN } from '../../../model/health/tasks.js';
 import { drainDeadline } from '../../../model/node/drain.js';
@@ -20,7 +21,7 @@ import type { StoreView } from '../../store/types.js';
 import { extraStartTime } from './extra-start-time.js';
 import { quickChecksOf } from './quick-checks.js';
 
-/** Returns whether it has changed the slot. */
+/** Returns whether it changed the slot. */
 export function moveBack(plan: Plan, service: Service, { place, tasks }: Slot): boolean {
   const { view, now } = plan;
   const [next, another] = tasks.filter(isWanted);
@@ -51,9 +52,9 @@ export function moveBack(plan: Plan, service: Service, { place, tasks }: Slot): 
   return true;
 }
 
-/** Returns the last task that worked in the slot, if it was stopped to leave its node. */
+/** Returns the slot's last working task, if it was stopped in order to move it off its node. */
 export function originOf(tasks: readonly Task[], service: Service, view: StoreView): Task | undefined {
-  // A return that has failed hides the task before it, so that it is not tried again.
+  // A task that was moved back hides the task before it, so that a failed move back is not repeated.
   const last = tasks.findLast(
     (task) => !isWanted(task) && (task.move_failure !== '' || (task.running_since !== '' && !hasCrashed(task))),
   );
@@ -66,7 +67,10 @@ export function originOf(tasks: readonly Task[], service: Service, view: StoreVi
   return hasLeft && !isDirty(last, service, view) && !isInPod(service, view) ? last : undefined;
 }
 
-/** One crash proves little, since a database that the task needs may be moving too. */
+/**
+ * Returns why the move has failed, if it has. A single crash does not count, since a database that the task needs may
+ * be moving too.
+ */
 function failureOfMove({ view, now }: Plan, origin: Task, next: Task, tasks: readonly Task[]): string | undefined {
   if (movesWithVolume(origin, view)) return undefined;
   if (isPortOverdue(next)) return failureOf(next);
@@ -78,7 +82,10 @@ function failureOfMove({ view, now }: Plan, origin: Task, next: Task, tasks: rea
   return hadPlace || reason === 'volume_held' || reason === 'stopped_first' ? next.status.err : undefined;
 }
 
-/** Frees the slot for any node if the old one has no room after all, or its deadline has come. */
+/**
+ * Stops a task that was moved back but has not run yet, if the old node has no room for it after all, or the drain's
+ * deadline has passed. The slot can then use any node. Returns whether it stopped the task.
+ */
 function endReturn(plan: Plan, task: Task): boolean {
   const node = plan.view.nodes.get(task.node_id);
   if (!node || task.running_since !== '') return false;

@@ -46,15 +46,18 @@ export type OrchestratorOptions = LoopOptions & Pick<Context, 'answers'>;
 export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
   readonly name = 'orchestrator';
   protected override readonly minInterval = DEBOUNCE_MS;
-  /** A decision changes only its own service and the tasks of that. For clustered stores, see `StopDecision.locks`. */
+  /**
+   * A reconciliation changes only its own service and that service's tasks. For quorum groups, see
+   * `StopDecision.locks`.
+   */
   protected override readonly concurrency = CONCURRENT_SERVICES;
-  /** Services that wait for a state change of one of their tasks, according to their last decision. */
+  /** The services whose last reconciliation waits for a state change of one of their own tasks. */
   readonly #attentive = new Set<string>();
-  /** Services with a task that stays on a node that is down: see isStranded. */
+  /** The services with a stranded task: a task that stays on a node that is down, since it cannot run elsewhere. */
   readonly #stranded = new Set<string>();
-  /** Services that waited for others in their last decision. */
+  /** The services whose last reconciliation waits for other services. */
   #waiters = new Waiters();
-  /** Services with a task on each node. */
+  /** The services that run a task on each node. */
   readonly #global = new Set<string>();
   readonly #zoneWarning = hostZoneWarnings(this.options);
 
@@ -77,7 +80,7 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
     if (plan.changes.length > 0) this.enqueue(serviceId);
     if (plan.wakeAt !== undefined) this.enqueueAfter(serviceId, plan.wakeAt - clock.now());
   }
-  /** Notes what the plan waits for. It must be known before the next commit, which may be that of another service. */
+  /** Records what the plan waits for. This must happen before the next commit, which may come from another service. */
   #heed(serviceId: string, plan: Plan): void {
     this.#waiters.set(serviceId, plan.heeded);
     if (plan.isAttentive) this.#attentive.add(serviceId);
@@ -91,7 +94,7 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
     const { services, tasks } = this.options.store.view;
     this.#global.clear();
     this.enqueueEach(services.values(), ({ id }) => {
-      const service = services.get(id); // one that was removed meanwhile must not return to #global
+      const service = services.get(id); // a service that was removed meanwhile must not be added again
       if (service) this.#enqueueService(service);
     });
     this.enqueueEach(tasks.values(), ({ service_id: id }) => {
@@ -114,7 +117,7 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
       const isNews = event.action !== 'update' || event.old.reboot?.until !== event.object.reboot?.until;
       if (isNews || movesTasks(event.old, event.object)) this.#enqueueNode(event.object);
       else if (changesMembers(event.old, event.object)) this.#enqueueTasksAndWaiters(event.object);
-      // Another node may turn out to have the files that a task waits for.
+      // Another node may turn out to have the host paths that a stranded task needs.
       else if (event.old.host_paths !== event.object.host_paths) for (const id of this.#stranded) this.enqueue(id);
     },
     volume: ({ object }) => this.#enqueueUsers(object.name),
@@ -123,7 +126,7 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
         for (const { name } of this.options.store.view.volumes.values()) this.#enqueueUsers(name);
     },
   };
-  /** Whether the event may change a decision. Most progress reports of a task do not. */
+  /** Whether the event may change a decision. Most status reports of a task do not. */
   #concerns(event: EventOf<'task'>): boolean {
     if (event.action !== 'update') return event.action === 'remove' && isWanted(event.object);
     const { old, object: task } = event;
@@ -138,20 +141,20 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
     return this.#hasProgressed(task) || this.#isOvertaken(old, task);
   }
   /**
-   * Whether the task's node has changed since the scheduler chose it. The node may be down, drained or removed, and its
-   * change did not enqueue this service, because the task was not on it yet.
+   * Whether the task's node has changed since the scheduler chose it. The node may now be down, drained or removed, and
+   * its change did not enqueue this service, because the task was not on it yet.
    */
   #isOvertaken({ version }: Task, { status, node_id }: Task): boolean {
     if (status.state !== 'assigned') return false;
     const node = this.options.store.view.nodes.get(node_id);
     return !node || node.version.index > version.index;
   }
-  /** Whether the task has started to run during a rolling update, which waits for that. */
+  /** Whether the task has started running during a rolling update, which waits for that. */
   #hasProgressed(task: Task): boolean {
     const state = this.options.store.view.services.get(task.service_id)?.update_status?.state ?? 'none';
     return task.status.state === 'running' && state !== 'none';
   }
-  /** Enqueues the services that wait for the service with this name, or for any service. */
+  /** Enqueues the services that wait for the named service, or without a name, for any service. */
   #enqueueWaiting(name?: string): void {
     for (const serviceId of this.#waiters.of(name)) this.enqueue(serviceId);
   }
@@ -173,21 +176,23 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
     }
   }
   #enqueueNode(node: Node): void {
-    this.#enqueueWaiting(); // a service that they wait for may have tasks on this node, or need one there
-    for (const serviceId of this.#stranded) this.enqueue(serviceId); // the node may be another place for their tasks
+    this.#enqueueWaiting(); // an awaited service may have or need tasks on this node
+    for (const serviceId of this.#stranded) this.enqueue(serviceId); // the node may be able to run their tasks
     for (const task of this.options.store.view.tasks.byNode(node.id)) this.enqueue(task.service_id);
     for (const serviceId of this.#global) this.enqueue(serviceId);
   }
 }
 
-/** Whether the task may be about to replace another one. It has a node or a container, or was refused a place. */
+/** Whether the task may be about to replace another: it has got a node or a container, or cannot be scheduled. */
 function isNext({ desired_state, status: { state } }: Task, isTold: boolean): boolean {
   return desired_state === 'ready' && (isTold || state === 'assigned' || state === 'ready');
 }
 
 const changesOnLoss = (old: Cluster, cluster: Cluster): boolean => old.spec.on_loss !== cluster.spec.on_loss;
 
-/** Whether members of clustered stores on the node may have become available, or may stop by force. */
+/**
+ * Whether the node's members of quorum groups (such as etcd) may have become available, or may now be stopped by force.
+ */
 const changesMembers = (old: Node, node: Node): boolean =>
   old.status.reason_code !== node.status.reason_code ||
   old.reboot?.state !== node.reboot?.state ||

@@ -1,6 +1,6 @@
 /**
- * Follows `depends_on` for restarts. After a power failure, all tasks start again at once, and an application would
- * fail until its database is up. The same holds when a stopped stack is started. Pure.
+ * Applies `depends_on` to restarts. After a power failure, all tasks start again at once, and an application would fail
+ * until its database is up. The same happens when a stopped stack is started. Pure.
  */
 import { isJob } from '../../../model/service/job-runs.js';
 import { isRollingBack } from '../../../model/service/update-state.js';
@@ -12,9 +12,9 @@ import { endedWithService, hasEnded, isLost, isRefused } from '../../rules/tasks
 import type { StoreView } from '../../store/types.js';
 
 /**
- * Returns what the next task of a slot waits for, if the last one has ended. A service that may run out of restart
- * attempts, or that starts after a stop, waits as long as a dependency is down. Any other waits only for one that is
- * starting: without it, the service may still be of some use, and it loses nothing by trying.
+ * Returns the dependencies that the replacement of a terminated task must wait for. A service that may run out of
+ * restart attempts, or that is starting after a stop, waits as long as a dependency is down. Any other service waits
+ * only for a dependency that is starting: it may be useful without the dependency, and loses nothing by trying.
  */
 export function outageOf(service: Service, view: StoreView): Waits | undefined {
   const resumes = isResuming(service, view);
@@ -39,7 +39,10 @@ export function outageOf(service: Service, view: StoreView): Waits | undefined {
   return { message: `waiting for ${summary}`, summary, services: down.map(({ name }) => name) };
 }
 
-/** Whether the service has dependencies, and a slot whose task has ended with a stop and has no successor under way. */
+/**
+ * Whether a service with dependencies is starting again after a stop: a slot's last task was stopped with the service,
+ * and no new task has left the state `new`.
+ */
 export function isResuming({ id, spec }: Service, view: StoreView): boolean {
   if (spec.depends_on.length === 0) return false;
   const last = new Map<number | string, Task>();
@@ -50,7 +53,10 @@ export function isResuming({ id, spec }: Service, view: StoreView): boolean {
   return [...last.values()].some(endedWithService);
 }
 
-/** Adds what the jobs among the dependencies depend on. A job that is done does not run again to wait for that. */
+/**
+ * Adds the dependencies of those dependencies that are jobs. A completed job does not run again, so it would not wait
+ * for them itself.
+ */
 function throughJobs(dependencies: readonly ServiceDependency[], view: StoreView): ServiceDependency[] {
   const all = new Map(dependencies.map((dependency) => [dependency.service, dependency]));
   for (const { service: name, condition } of all.values()) {
@@ -61,7 +67,9 @@ function throughJobs(dependencies: readonly ServiceDependency[], view: StoreView
   return [...all.values()];
 }
 
-/** Whether a dependency was down when the task started, or is down now that it has failed. */
+/**
+ * Whether a dependency was down when the failed task started, or is down now. Such a failure uses no restart attempt.
+ */
 export function isExcused(task: Task, service: Service, view: StoreView): boolean {
   const started = task.running_since || task.updated_at;
   const ranBefore = (other: Task): boolean =>
@@ -73,7 +81,7 @@ interface Dependency {
   name: string;
   condition: ServiceDependency['condition'];
   stopped: boolean;
-  /** Those that are wanted and have not ended. */
+  /** The dependency's tasks that are desired to run and have not terminated. */
   tasks: Task[];
 }
 
@@ -90,16 +98,16 @@ function runningDependencies(dependencies: readonly ServiceDependency[], view: S
   });
 }
 
-/** Whether a service that is meant to end, such as one that prepares a volume, has done so. */
+/** Whether a service that is meant to exit, such as one that prepares a volume, has completed successfully. */
 function hasDoneItsWork(tasks: readonly Task[]): boolean {
   const last = tasks.at(-1);
   return last?.status.state === 'complete' && !last.status.unheard;
 }
 
-/** Whether the task's status is news. After a power failure, the store still has that of the time before. */
+/** Whether the task's status is up to date. After a power failure, the store still has the status from before. */
 const isHeard = ({ node_id, status }: Task, view: StoreView): boolean =>
   !status.unheard && view.nodes.get(node_id)?.status.state === 'ready';
 
-/** Whether nothing says that the task will not run soon. */
+/** Whether the task can be expected to run soon. */
 const isOnItsWay = (task: Task, view: StoreView): boolean =>
   task.status.state !== 'new' && task.crashes === 0 && !isRefused(task) && !isLost(task, view);

@@ -1,4 +1,8 @@
-/** What a shared network namespace means for the tasks of its services (manager/rules/tasks). Pure. */
+/**
+ * Reconciles the tasks of a pod: services that share a network namespace (`network_mode: service:NAME`). The named
+ * service is the owner, and the services that join its namespace are members. Their tasks are paired by slot, and are
+ * placed, moved and stopped together. Pure.
+ */
 import type { Millis } from '../../../lib/clock.js';
 import type { TaskError } from '../../../model/reasons.js';
 import { ownerEnded } from '../../../model/task/pod.js';
@@ -17,9 +21,9 @@ import { shownNode } from '../../rules/volumes/find.js';
 import { isKnown, needsOf } from '../../rules/volumes/needs.js';
 import type { StoreView } from '../../store/types.js';
 
-const CHECK_MS: Millis = 10_000; // no event reports that tasks of other services have freed room
+const CHECK_MS: Millis = 10_000; // no event reports that other services have freed resources
 
-/** Returns the names of the services whose tasks decide about those of this one. */
+/** Returns the names of the other services in this service's pod, whose tasks affect its tasks. */
 export function podNamesOf(service: Service, view: StoreView): string[] {
   const names = new Set(membersOf(service.spec.name, view).map(({ spec }) => spec.name));
   names.add(service.spec.task_template.network_owner);
@@ -30,7 +34,7 @@ export function podNamesOf(service: Service, view: StoreView): string[] {
 
 type Admission = { owner: Task; waits?: never } | { owner?: never; waits: Waits };
 
-/** Returns the task that a member's new task joins, or what it waits for. */
+/** Returns the owner's task that a member's new task joins, or else what the new task waits for. */
 export function admission(task: Task, service: Service, view: StoreView): Admission {
   const name = task.spec.network_owner;
   const waitingFor = (summary: string): Admission => ({
@@ -58,7 +62,7 @@ function lackOfOwner({ spec, slot }: Task, service: Service, view: StoreView): s
   return `to be ${awaitsHealth(service.spec, owner.spec.name) ? 'healthy' : 'started'}${slot === 0 ? ' on its node' : ''}`;
 }
 
-/** Returns why the task's pod needs another task in its place. Undefined: it does not. */
+/** Returns why the task must be replaced for the sake of its pod, or undefined if it need not be. */
 export function whyOffPod(plan: Plan, task: Task): TaskError | undefined {
   if (hasEnded(task)) return undefined;
   if (task.owner_task) return hasLostOwner(task, task.owner_task.id, plan.view) ? ownerEnded(task) : undefined;
@@ -70,7 +74,7 @@ export function whyOffPod(plan: Plan, task: Task): TaskError | undefined {
   return { err, reason_code: 'follows_member' };
 }
 
-/** While the owner's node answers, it stops the member itself: after the last request, and before the owner. */
+/** While the owner's node is up, that node stops the member itself: after the last request, and before the owner. */
 function hasLostOwner(task: Task, ownerId: string, view: StoreView): boolean {
   const owner = view.tasks.get(ownerId);
   if (!owner || hasEnded(owner)) return true;
@@ -81,11 +85,11 @@ function waitingMemberOf({ service_id, service_name, slot }: Task, view: StoreVi
   const isUnplaced = (task: Task): boolean => isWanted(task) && !isAtLeast(task.status.state, 'assigned');
   const members = slot === 0 ? [] : membersOf(service_name, view);
   const member = members.find(({ id }) => [...view.tasks.bySlot(id, slot)].some(isUnplaced));
-  // A successor that is on its way was placed with the members in mind.
+  // If the owner's task already has a successor, that was placed with the members' requirements in mind.
   return member && [...view.tasks.bySlot(service_id, slot)].filter(isWanted).length === 1 ? member : undefined;
 }
 
-/** Whether the node of an owner's task does not suit its members, and another one suits the whole pod. */
+/** Whether the node of an owner's task does not suit the pod's members, while another node suits the whole pod. */
 export function mustFollowMembers(task: Task, view: StoreView): boolean {
   const service = view.services.get(task.service_id);
   if (!service) return false;

@@ -1,6 +1,8 @@
 /**
- * Decides which quick checks a new task gets (agent/ready/quick-checks.ts). It may serve before its engine's first
- * health check, unless a young version would take traffic from older tasks that way. Pure.
+ * Decides which quick checks a new task gets: health checks that its node runs ahead of their interval
+ * (agent/ready/quick-checks.ts). With `from_start`, the task may serve before its engine's first health check. That is
+ * not allowed if an unproven version would take traffic from older tasks; such a task gets `after_trial`, a single
+ * check after it has run for a few seconds. Pure.
  */
 import { parseTime } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -16,7 +18,7 @@ import type { Moment, Plan } from '../../rules/tasks/plan.js';
 import { isDirty, serves } from '../../rules/tasks/task.js';
 import { rulesOf } from '../../rules/tasks/update-rules.js';
 
-/** `service` is in the task's version. `stopsFirst`: an old task stops before this one starts. */
+/** `service` must be in the new task's version. `stopsFirst` is true if an old task stops before the new one starts. */
 export function quickChecksOf(plan: Plan, service: Service, stopsFirst: boolean): Task['quick_checks'] {
   const { view } = plan;
   const { update_config, rollback_config, task_template } = service.spec;
@@ -28,7 +30,9 @@ export function quickChecksOf(plan: Plan, service: Service, stopsFirst: boolean)
   return plan.saferTasks(() => saferTasks(plan, service)) > stopping ? 'after_trial' : 'from_start';
 }
 
-/** Returns how many tasks of other versions serve, or 0 once the present version has proved itself. */
+/**
+ * Returns how many tasks of other versions are serving, or 0 once a task of the current version has run long enough.
+ */
 function saferTasks({ view, now }: Moment, service: Service): number {
   const serving = [...view.tasks.byService(service.id)].filter((task) => serves(task, view) && isUp(task));
   const own = serving.filter((task) => !isDirty(task, service, view));

@@ -1,4 +1,7 @@
-/** Decides which task objects are not needed any more. */
+/**
+ * Decides which task objects can be deleted. Each slot keeps a limited history of terminated tasks, and the tasks that
+ * later decisions need.
+ */
 import { keepsStable } from '../../../model/service/canary.js';
 import { isCompletion, isJob } from '../../../model/service/job-runs.js';
 import { isAtLeast, isWanted } from '../../../model/task/state.js';
@@ -37,12 +40,15 @@ export function reap(view: StoreView, ref: SlotRef): Task[] {
   const service = view.services.get(ref.service_id);
   const evidence = new Set(service ? neededBy(service, tasks, rest, view) : []);
   const isNeeded = (task: Task): boolean => isProof(task, view) || evidence.has(task);
-  // The newest task shows whether the slot has finished its work, so it stays, whatever the limit is.
+  // The newest task shows whether the slot has finished its work, so it is kept whatever the limit is.
   const history = rest.slice(0, -1).filter((task) => !isWanted(task) && isOver(task) && !isNeeded(task));
   return [...dead, ...history.slice(0, surplus)];
 }
 
-/** Returns what later decisions need. They look at the canaries of a slot apart from its other tasks. */
+/**
+ * Returns the tasks that later decisions need. Those decisions treat a slot's canaries and its other tasks as separate
+ * sides.
+ */
 function neededBy(service: Service, tasks: readonly Task[], rest: readonly Task[], view: StoreView): Task[] {
   const ofSide = (canary: boolean): Task[] => {
     const newest = rest.findLast((task) => task.canary === canary);
@@ -53,18 +59,18 @@ function neededBy(service: Service, tasks: readonly Task[], rest: readonly Task[
   return [...ofSide(false), ...(keepsStable(service) ? ofSide(true) : []), ...(origin ? [origin] : [])];
 }
 
-/** Returns the canaries among the tasks of a slot, if `task` is one. Otherwise returns the others. */
+/**
+ * Returns the tasks on the same side as `task`: the slot's canaries if it is a canary, and otherwise the other tasks.
+ */
 export const sideOf = (task: Task, tasks: readonly Task[]): Task[] =>
   tasks.filter(({ canary }) => canary === task.canary);
 
-/**
- * Whether the task does not belong to the history: its slot was removed, or its node was, and the container with it.
- */
+/** Whether the task is not even kept as history: its slot was removed, or its node was, together with the container. */
 function isDead(task: Task, view: StoreView): boolean {
   const nodeGone = task.node_id !== '' && !view.nodes.get(task.node_id);
   if (task.desired_state === 'remove') return isOver(task) || nodeGone;
   if (isWanted(task) || !nodeGone || isProof(task, view)) return false;
-  // A task that ended by itself may mean that its slot must stay without a task, on any node.
+  // A task that exited on its own may be the reason why its slot must get no new task, on any node.
   return task.slot === 0 || !endedByItself(task);
 }
 
@@ -74,20 +80,20 @@ function isProof(task: Task, view: StoreView): boolean {
   return job !== undefined && isJob(job) && task.slot !== 0 && isCompletion(task, job);
 }
 
-/** Whether the task has ended, or was never sent to a node. */
+/** Whether the task has terminated, or was never sent to a node. */
 function isOver(task: Task): boolean {
   return hasEnded(task) || !isAtLeast(task.status.state, 'assigned');
 }
 
-/** Returns how many tasks a slot keeps, including the present one. */
+/** Returns how many tasks a slot keeps, including the current one. */
 function historyLimit(view: StoreView): number {
   const limit = view.cluster()?.spec.task_history_retention_limit ?? HISTORY_DEFAULT;
   return limit < 0 ? Infinity : limit;
 }
 
 /**
- * Returns the earlier attempts that the restart policy counts if the newest task fails too: see restart.ts. The slot
- * may also have an older task that still runs.
+ * Returns the earlier attempts that the restart policy counts if the newest task fails too (see restart.ts). The slot
+ * may also have an older task that is still running.
  */
 function attemptsOf(tasks: readonly Task[], { spec }: Service): Task[] {
   const attempts = spec.task_template.restart_policy?.max_attempts ?? 0;

@@ -7,9 +7,9 @@ import { takesTasks } from '../../rules/tasks/task.js';
 import { closeSlot, dismiss, fillSlot, slotState, tendSlot } from './slot.js';
 
 /**
- * Keeps one task on each node that fits and is not drained (of a job: until the task has ended well). A node keeps its
- * task but gets no new one while it is paused or down, or has not reported since the leader changed. Returns the slots
- * that may be updated.
+ * Keeps one task on each node that meets the constraints and is not drained; for a job, only until the task has
+ * completed. A node keeps its task but gets no new one while it is paused or down, or has not reported since the leader
+ * changed. Returns the slots that may be updated.
  */
 export function reconcileGlobal(plan: Plan, service: Service): Slot[] {
   const { view, now } = plan;

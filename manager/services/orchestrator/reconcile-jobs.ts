@@ -1,11 +1,11 @@
 /**
- * Decides about the slots of jobs. A replicated job has the slots 1 to `total_completions`, of which at most
- * `max_concurrent` are at work. A global job has the nodes that fit. A slot is done when a task of the present run has
- * ended well in it, on any node and with any desired state. If its task failed and may not restart, the slot is given
- * up, and the others continue.
+ * Reconciles the slots of jobs. A replicated job has the slots 1 to `total_completions`, of which at most
+ * `max_concurrent` are active. A global job has one slot for each eligible node. A slot is done when a task of the
+ * current run has completed successfully in it, on any node and with any desired state. If its task has failed and may
+ * not restart, the slot is given up, and the other slots continue.
  *
- * The desired state of a job's task is `ready` or `running`, as for any other task, and `complete` after it has ended
- * well.
+ * The desired state of a job's task is `ready` or `running`, as for any other task, and `complete` after it has
+ * completed.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { isGlobal, isOfCurrentRun } from '../../../model/service/job-runs.js';
@@ -17,13 +17,13 @@ import { hasEnded, isAlive, isLost, returnsUntil } from '../../rules/tasks/task.
 import { slotsOf, removeAll, type NumberedSlot } from './reconcile-replicated.js';
 import { closeSlot, dismiss, fillSlot, givenUpAt, slotState, tendSlot } from './slot.js';
 
-/** Stops the remaining tasks of earlier runs. The present run begins after that. */
+/** Stops the remaining tasks of earlier runs. The current run begins after that. */
 export function endEarlierRuns(plan: Plan, job: Service): void {
   for (const task of plan.view.tasks.byService(job.id))
     if (!plan.full && isWanted(task) && !isOfCurrentRun(task, job)) dismiss(plan, task);
 }
 
-/** A run can end while one of its nodes is away. If that node is removed, it never reports the end of its task. */
+/** A run can end while one of its nodes is down. If that node is then removed, it never reports the end of its task. */
 export function endTasksOfRemovedNodes(plan: Plan, job: Service): void {
   const { tasks, nodes } = plan.view;
   for (const task of tasks.byService(job.id))
@@ -57,7 +57,10 @@ export function reconcileReplicatedJob(plan: Plan, job: Service): void {
   for (const slot of kept) if (!plan.full) tendSlot(plan, job, slot, true);
 }
 
-/** If more slots are at work than allowed, keeps running ones first, then those with low numbers. */
+/**
+ * Returns the slots to keep, and closes the others if more are active than allowed. Prefers running slots, then low
+ * numbers.
+ */
 function keep(plan: Plan, working: readonly NumberedSlot[], concurrent: number): NumberedSlot[] {
   if (working.length <= concurrent) return [...working];
   const idle = (slot: NumberedSlot): number =>
@@ -68,7 +71,7 @@ function keep(plan: Plan, working: readonly NumberedSlot[], concurrent: number):
 }
 
 /**
- * Whether the present run is still in progress. `withLost`: also counts tasks of a global job on nodes that are down.
+ * Whether the current run is still in progress. With `withLost`, a global job's tasks on nodes that are down count too.
  */
 export function isUnderWay(moment: Moment, job: Service, { withLost = false } = {}): boolean {
   const { view, now } = moment;
@@ -82,7 +85,10 @@ export function isUnderWay(moment: Moment, job: Service, { withLost = false } = 
   return done.filter((slot) => slotState(slot.tasks, job, now) === 'finished').length < completions;
 }
 
-/** Returns how many tasks of earlier runs have not stopped yet. They count as at work, but only for a limited time. */
+/**
+ * Returns how many tasks of earlier runs have not stopped yet. They count against `max_concurrent`, but only for a
+ * limited time.
+ */
 function stillStopping(plan: Plan, job: Service): number {
   const stopping = [...plan.view.tasks.byService(job.id)]
     .filter((task) => !isOfCurrentRun(task, job))

@@ -10,11 +10,11 @@ import { lastWithData } from '../../rules/volumes/data-node.js';
 import { rankByData } from '../../rules/volumes/slot-volumes.js';
 import { fillSlot, slotState, tendSlot } from './slot.js';
 
-/** Keeps as many slots at work as the service has replicas. Returns the slots that stay. */
+/** Keeps as many slots (replica numbers) active as the service has replicas. Returns the slots that are kept. */
 export function reconcileReplicated(plan: Plan, service: Service, replicas: number): Slot[] {
   const working: NumberedSlot[] = [];
   const empty = new Map<number, NumberedSlot>();
-  // The services of a pod pair their tasks by number, so they all keep the lowest ones.
+  // The services of a pod (a shared network namespace) pair their tasks by slot, so they all keep the lowest numbers.
   const highest = isInPod(service, plan.view) ? replicas : Infinity;
   for (const slot of slotsOf(plan, service)) {
     if (slot.place.slot > highest) vacate(plan, service, slot);
@@ -41,8 +41,8 @@ export function slotsOf({ view }: Moment, service: Service): NumberedSlot[] {
 }
 
 /**
- * Fills new slots: first those that were at work when the service was stopped, since they may have data, and then the
- * lowest free numbers. A number that was used before keeps its history.
+ * Fills new slots: first the slots that were active when the service was stopped, since they may have data, and then
+ * the lowest free numbers. A number that was used before keeps its history.
  */
 function scaleUp(
   plan: Plan,
@@ -63,8 +63,9 @@ function scaleUp(
 }
 
 /**
- * Keeps the slots with the data first, then running ones, then those that spread evenly over the nodes, then the lowest
- * numbers: the first task of a stateful service is often its primary (as in swarmkit).
+ * Removes surplus slots, and returns the others. Prefers to keep slots with data, then running slots, then an even
+ * spread over the nodes, then the lowest numbers: the first task of a stateful service is often its primary (as in
+ * swarmkit).
  */
 function scaleDown(plan: Plan, service: Service, working: readonly NumberedSlot[], replicas: number): NumberedSlot[] {
   const isRunning = ({ tasks }: Slot): boolean =>
@@ -99,9 +100,9 @@ function vacate(plan: Plan, service: Service, { place, tasks }: NumberedSlot): v
 }
 
 /**
- * Removes the tasks of a slot, except the one that shows where its data is, since the service may be scaled
- * up again. Two kinds of task are never kept. One that ended by itself would mean that its slot has finished. One that
- * was stopped first would mean that its successor is about to start.
+ * Removes the tasks of a slot, except the task that shows where the slot's data is, since the service may be scaled up
+ * again. Two kinds of task are never kept: one that exited on its own, which would mean that the slot has finished, and
+ * one that was stopped first, which would mean that its successor is about to start.
  */
 export function clearSlot(plan: Plan, service: Service, tasks: readonly Task[]): void {
   const last = lastWithData(tasks, service);

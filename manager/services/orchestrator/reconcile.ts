@@ -40,7 +40,10 @@ import { dateUpdate, forgetPreviousSpec, turnsTaken, updateService } from './upd
 import { clearEndedWaits } from './voluntary-stop.js';
 import { noteZoneWarning, type ZoneWarning } from './zone-check.js';
 
-/** Returns changes that bring the service nearer to its spec. Repeat it after each commit, until it returns none. */
+/**
+ * Returns a plan with the next changes, which may be only a part. Call it again after each commit, until the plan is
+ * empty.
+ */
 export function reconcile(context: Context, serviceId: string, zoneWarning: ZoneWarning = () => ''): Plan {
   const { view } = context;
   const service = view.services.get(serviceId);
@@ -48,7 +51,7 @@ export function reconcile(context: Context, serviceId: string, zoneWarning: Zone
   endTasksOfLeftNodes(plan, view.tasks.byService(serviceId));
   if (plan.changes.length > 0) return plan;
   if (!service) {
-    if (!view.tasks.get(serviceId)?.run) removeAll(plan, view.tasks.byService(serviceId)); // see manager/services/runs
+    if (!view.tasks.get(serviceId)?.run) removeAll(plan, view.tasks.byService(serviceId)); // not the task of a `swarm run`
     return plan;
   }
   if (noteZoneWarning(plan, service, zoneWarning) || dropPreparedTasks(plan, service)) return plan;
@@ -57,7 +60,7 @@ export function reconcile(context: Context, serviceId: string, zoneWarning: Zone
     return plan;
   }
   if (service.run_skipped && !isJob(service)) {
-    // The tasks stay stored, since their logs say why a release has failed.
+    // The tasks are stopped but not removed, since their logs show why a release has failed.
     for (const task of view.tasks.byService(serviceId)) if (isWanted(task) && !plan.full) dismiss(plan, task);
     return plan;
   }
@@ -65,7 +68,8 @@ export function reconcile(context: Context, serviceId: string, zoneWarning: Zone
   plan.waits = waitsOf(plan, service);
   if (plan.waits)
     plan.heeded.push(...new Set([...service.spec.depends_on.map((one) => one.service), ...plan.waits.services]));
-  // A wait of any member may let this one go before its dependencies: see `awaitsDependent`.
+  // If any member of the quorum group is waiting, this service may start before its dependencies: see
+  // `isDependencyDeadlock`.
   if (plan.waits) plan.heeded.push(...listGroupServices(view, service).map(({ spec }) => spec.name));
   plan.heeded.push(...podNamesOf(service, view));
   if (isJob(service)) reconcileJob(plan, service);
@@ -96,8 +100,8 @@ function reconcileService(plan: Plan, service: Service): void {
   const slots = isGlobal(service)
     ? reconcileGlobal(plan, service)
     : reconcileReplicated(plan, service, service.spec.mode.replicated?.replicas ?? 1);
-  // Moves and the rolling update need slots that are in order. If the slots have changes, the next decision continues
-  // here.
+  // Moves and the rolling update need slots that are reconciled. If the slots have changes, the next reconciliation
+  // continues here.
   if (plan.changes.length > 0) return;
   if (hasCanaries) return tryCanaries(plan, service, slots);
   relocateService(plan, service, slots, () => turnsTaken(plan, service, slots));
@@ -108,7 +112,10 @@ function reconcileService(plan: Plan, service: Service): void {
   if (wasPutOff && plan.changes.length === 0) plan.updateService(fresh); // nothing is left to update
 }
 
-/** Routes come and go without a restart. Tasks must know their last ports when a later version moves them. */
+/**
+ * Keeps `route_ports` of up-to-date tasks current, since routes change without a restart. A task must know its last
+ * ports when a later version changes them. Returns whether it changed any task.
+ */
 function followRoutes(plan: Plan, service: Service): boolean {
   const ports = routePortsOf(service.spec);
   if (ports.length === 0 && !service.previous_spec?.routes.length) return false;
@@ -120,8 +127,8 @@ function followRoutes(plan: Plan, service: Service): boolean {
 }
 
 /**
- * Stores that the update waits, if an earlier version is at work. That version continues until the dependencies are met
- * (slot-version.ts). Then the update begins as usual. Returns whether it changed the service.
+ * Records that the update waits for dependencies, if an earlier version is running. That version continues until they
+ * are met (slot-version.ts), and then the update begins as usual. Returns whether it changed the service.
  */
 function putOffUpdate(plan: Plan, service: Service, waits: Waits): boolean {
   const { view } = plan;

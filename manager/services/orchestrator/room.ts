@@ -1,4 +1,4 @@
-/** Decides which tasks a node has no room for, after it has become smaller than what its tasks reserve. */
+/** Decides which tasks to evict from a node whose resources have shrunk below what its tasks reserve. */
 import { isAtLeast, isWanted } from '../../../model/task/state.js';
 import type { GenericResource, Node, Resources, Task } from '../../../proto/types.js';
 import { hasEnded } from '../../rules/tasks/task.js';
@@ -10,8 +10,8 @@ export function reserves({ spec: { resources }, assigned_generic_resources }: Ta
 }
 
 /**
- * Returns the node's tasks that must stop, given all of them in any order: the youngest, and no more than necessary. A
- * node that is not active keeps its tasks (as in swarmkit), and so does one that has not reported its resources yet.
+ * Given all tasks of the node in any order, returns those that must stop: the youngest, and no more than necessary. A
+ * node that is not active keeps its tasks (as in swarmkit), and so does a node that has not reported its resources yet.
  */
 export function withoutRoom({ spec, description }: Node, tasks: Iterable<Task>): Task[] {
   if (spec.availability !== 'active' || !description) return [];
@@ -19,20 +19,20 @@ export function withoutRoom({ spec, description }: Node, tasks: Iterable<Task>):
   const present = [...tasks].filter((task) => reserves(task) && isWanted(task) && isPlaced(task) && !hasEnded(task));
   const ids = new Set(present.map(({ id }) => id));
   return present
-    .filter((task) => !ids.has(task.follows)) // it uses that task's room
+    .filter((task) => !ids.has(task.follows)) // a successor uses its predecessor's reservation
     .sort((a, b) => compare(a.created_at, b.created_at) || compare(a.id, b.id))
     .filter((task) => !room.take(task));
 }
 
 /**
  * Whether the scheduler has placed the task. A global service's task has its node from the start, but uses no resources
- * before that.
+ * until it is assigned.
  */
 const isPlaced = ({ status }: Task): boolean => isAtLeast(status.state, 'assigned');
 
 const compare = (a: string, b: string): number => (a === b ? 0 : a < b ? -1 : 1);
 
-/** The resources of a node that are left. */
+/** The resources of a node that are not reserved yet. */
 class Room {
   #cpus: number;
   #memory: number;
@@ -46,7 +46,7 @@ class Room {
       this.#generic.set(key, (this.#generic.get(key) ?? 0) + count);
     }
   }
-  /** Takes what the task reserves. Returns false, and takes nothing, if any of it is missing. */
+  /** Subtracts the task's reservations. Returns false, and subtracts nothing, if any resource is insufficient. */
   take({ spec: { resources }, assigned_generic_resources }: Task): boolean {
     const cpus = this.#cpus - (resources?.reservations?.nano_cpus ?? 0);
     const memory = this.#memory - (resources?.reservations?.memory_bytes ?? 0);

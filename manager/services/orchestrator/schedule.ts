@@ -1,4 +1,7 @@
-/** Starts the runs of jobs that have a schedule. */
+/**
+ * Starts the runs of jobs that have a cron schedule. `schedule_status.settled` is the time up to which the schedule has
+ * been handled.
+ */
 import { rfc3339 } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { currentIteration, isGlobal, isOfCurrentRun } from '../../../model/service/job-runs.js';
@@ -15,8 +18,9 @@ const TOO_LATE = 'no manager could start it within an hour';
 const NAMED_MOST = 10;
 
 /**
- * Returns true if it changes the job. Later decisions then do the rest. One change both marks a time of the schedule as
- * done and starts its run, so that each time counts once. Of several missed times, only the last one counts.
+ * Starts or skips a run that is due. Returns true if it changes the job; later reconciliations then create the tasks.
+ * One write both marks a scheduled time as handled and starts its run, so that each time counts once. Of several missed
+ * times, only the last counts.
  */
 export function followSchedule(plan: Plan, job: Service): boolean {
   const { now } = plan;
@@ -42,8 +46,8 @@ export function followSchedule(plan: Plan, job: Service): boolean {
 }
 
 /**
- * Returns whether a run that is due starts, and why it does not, or not on all nodes. In a global job, each node is
- * judged by itself. One that waits to repeat a failed task is free: the new run takes the place of that attempt.
+ * Returns whether a due run starts, and why it is skipped, entirely or on some nodes. In a global job, each node is
+ * considered separately. A node that waits to retry a failed task counts as free: the new run replaces that attempt.
  */
 function judgeOverlap(moment: Moment, job: Service): { starts: boolean; skipped: string } {
   if (!isBusy(moment, job)) return { starts: true, skipped: '' };
@@ -63,8 +67,8 @@ const isBusy = (moment: Moment, job: Service): boolean => !isBetweenRuns(job) &&
 const isAtWork = (task: Task, { view }: Moment): boolean => task.desired_state === 'running' && isAlive(task, view);
 
 /**
- * Moves the tasks that were at work when the schedule started a run into that run. So they are not stopped, and their
- * nodes get no second task. Returns true if there are any.
+ * Moves the tasks that were still active when the schedule started a new run into that run. So they are not stopped,
+ * and their nodes get no second task. Returns true if there are any.
  */
 export function carryOver(plan: Plan, job: Service): boolean {
   const { overlapped_run: run = 0 } = job.schedule_status ?? {};
@@ -75,7 +79,10 @@ export function carryOver(plan: Plan, job: Service): boolean {
   return plan.changes.length > 0;
 }
 
-/** Marks the run as over. After that, it gets no more tasks when a node joins or the job is scaled. */
+/**
+ * Marks the run as ended if it has no work left. After that, it gets no more tasks when a node joins or the job is
+ * scaled.
+ */
 export function endRun(plan: Plan, job: Service): void {
   const { schedule_status: status } = job;
   if (status && !isUnderWay(plan, job, { withLost: true }))
@@ -83,8 +90,8 @@ export function endRun(plan: Plan, job: Service): void {
 }
 
 /**
- * Ends the present run of a stopped job, and forgets how far its schedule was followed. So no time is made up for after
- * the start. Returns true if it changes the job.
+ * Ends the current run of a stopped job, and resets the progress of its schedule, so that no missed run is made up
+ * after the job is started. Returns true if it changes the job.
  */
 export function suspendSchedule(plan: Plan, job: Service): boolean {
   if (job.spec.schedule === '' || (job.schedule_status?.schedule === '' && isBetweenRuns(job))) return false;
@@ -99,7 +106,7 @@ export function suspendSchedule(plan: Plan, job: Service): boolean {
   return true;
 }
 
-/** Whether the present run is over, or the first one has not begun yet. */
+/** Whether the current run has ended, or the first run has not begun yet. */
 export const isBetweenRuns = (job: Service): boolean => (job.schedule_status?.ended_run ?? 0) === currentIteration(job);
 
 /** Starts a new run, as `service update --force` does. */

@@ -1,4 +1,8 @@
-/** Decides about the tasks of one slot: a replica's number, or one node of a global service. */
+/**
+ * Reconciles the tasks of one slot: the position of one replica, or one node of a global service. Normally one task of
+ * a slot is desired to run. Its successor first has the desired state `ready`, so that its node prepares it, and gets
+ * `running` once the old task has stopped. With start-first, both run for a while.
+ */
 import { must } from '../../../lib/assert.js';
 import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -47,11 +51,11 @@ import { stopVoluntarily } from './voluntary-stop.js';
 
 /** In swarmkit's wording. */
 const NODE_UNFIT: TaskError = { err: 'assigned node no longer meets constraints', reason_code: 'node_unfit' };
-const STOP_SLACK_MS = limits.stop_wait_ms; // swarmkit waits a minute for a task to stop before its successor starts anyway
+const STOP_SLACK_MS = limits.stop_wait_ms; // as in swarmkit, a successor starts after a minute anyway
 
 /**
  * Returns the state of a slot, given all its tasks:
- * - `occupied`: one of its tasks is wanted.
+ * - `occupied`: one of its tasks is desired to run.
  * - `finished`: it needs no task, because of the restart policy or because its part of a job is done.
  * - `empty`: it needs a task.
  */
@@ -64,18 +68,19 @@ export function slotState(slot: readonly Task[], service: Service, now: Millis):
   // A rollback restarts every slot, even if its task of the earlier spec had finished (as in swarmkit).
   const isDoneSince = isDone(newest) && newest.spec_version.index === service.spec_version.index;
   if (service.update_status?.state === 'rollback_started' && !isDoneSince) return 'empty';
-  // The earlier attempts of a task that was carried over are in the run before.
+  // Use all tasks of the slot: if a job's task was carried over into this run, its earlier attempts are in the previous
+  // run.
   return shouldRestart(newest, slot, now) ? 'empty' : 'finished';
 }
 
-/** Stops the tasks of a finished slot, which needs none. */
+/** Stops the remaining tasks of a finished slot. */
 export function closeSlot(plan: Plan, slot: Slot): void {
   for (const task of slot.tasks) if (isWanted(task)) dismiss(plan, task);
 }
 
 /**
- * Stops the task. If it has completed its part of a job, its desired state is `complete`. `why` is the reason in
- * `service ps`.
+ * Sets the task's desired state to `shutdown`, or to `complete` if it has completed its part of a job. `cause` is shown
+ * by `service ps`.
  */
 export function dismiss(plan: Plan, task: Task, why?: TaskError): void {
   const isCompleted = task.job_iteration !== null && task.status.state === 'complete';
@@ -100,8 +105,8 @@ interface FillOptions {
 function fillWith(plan: Plan, service: Service, { place, tasks }: Slot, { startAfter, prepared }: FillOptions): void {
   const { view } = plan;
   const alive = tasks.filter((task) => isAlive(task, view) && !isStuckStarting(task, service, view));
-  // The new task needs the place of the task that serves, which runs until the new one is prepared. A later task may
-  // already be stopping.
+  // The new task takes the place of the serving task, which keeps running until the new one is prepared. A later task
+  // may already be stopping.
   const old = alive.findLast((task) => serves(task, view)) ?? alive.at(-1);
   const isRestart = (tasks.length > 0 || plan.isResuming) && !old;
   const isPresent = service.spec_version.index === view.services.get(service.id)?.spec_version.index;
@@ -122,8 +127,8 @@ function fillWith(plan: Plan, service: Service, { place, tasks }: Slot, { startA
 }
 
 /**
- * Corrects the tasks of a slot. It replaces tasks that have ended or are on a wrong node, keeps one of several tasks,
- * and starts a successor when it may start. `mayReplace`: whether the slot may get new tasks at this time.
+ * Reconciles an occupied slot: replaces tasks that have terminated or are on a wrong node, reduces several tasks to
+ * one, and starts a successor when it may start. `mayReplace` says whether the slot may get new tasks now.
  */
 export function tendSlot(plan: Plan, asked: Service, slot: Slot, mayReplace: boolean): void {
   const { view } = plan;
@@ -146,19 +151,23 @@ export function tendSlot(plan: Plan, asked: Service, slot: Slot, mayReplace: boo
     if ('why' in stay) plan.strandWithVolume(task, stay.why);
     else plan.strand(task, stay.until);
   }
-  // When their node is back, it is decided which of them stays, and whether an old task still writes to the volume.
+  // Wait for the node to return: only then can it be decided which task is kept, and whether an old task still writes
+  // to the volume.
   if (stranded.size > 1 || [...stranded.values()].some((stay) => 'why' in stay)) return;
   if (continueMove(plan, service, wanted)) return;
   if (wanted.length > 1 && keepOne(plan, service, wanted)) return;
   for (const task of wanted) if (task.desired_state === 'ready') startWhenFree(plan, service, slot, task);
 }
 
-/** A task stays on a node that is down because of a volume, or until a time (undefined: without a limit). */
+/**
+ * Why a task is stranded, that is, stays on a node that is down: because its volume is there (`why`), or else until a
+ * time (`until`, undefined for no limit).
+ */
 type Stay = { why: TaskError } | { until: Millis | undefined };
 
 /**
- * Returns the wanted tasks of a slot that stay on nodes that are down. If one of them is not on a lost node, none
- * stays, because that one does the work, or will.
+ * Returns the slot's desired tasks that stay on nodes that are down. If any desired task is not on a lost node, none is
+ * stranded, because that task does or will do the slot's work.
  */
 function strandedOf(plan: Plan, service: Service, wanted: readonly Task[]): Map<Task, Stay> {
   const { view } = plan;
@@ -188,7 +197,7 @@ function stayOfPod(plan: Plan, task: Task): Stay | undefined {
   })[0];
 }
 
-/** Stops the tasks in `gone`. Creates a successor if the slot needs one and the restart policy allows it. */
+/** Stops the `obsolete` tasks. Creates a successor if the slot needs one and the restart policy allows it. */
 function replace(plan: Plan, service: Service, slot: Slot, gone: readonly Task[], mayReplace: boolean): void {
   const { view, now } = plan;
   const last = must(gone.at(-1), 'the last task of a slot');
@@ -211,7 +220,8 @@ function replace(plan: Plan, service: Service, slot: Slot, gone: readonly Task[]
     const nodeError = isUnfit ? NODE_UNFIT : isStuckStarting(task, service, view) ? NODE_UNHEALTHY : undefined;
     dismiss(plan, task, whyOffVolume(task, service, view) ?? whyOffPod(plan, task) ?? nodeError);
   }
-  // With start-first, the old task waits for a successor that runs. One that has done its work has taken over too.
+  // With start-first, the old task waits for its successor to run. A successor that has already completed its work has
+  // taken over too.
   if (hasFailed && isDone(last) && !last.canary && !isDirty(last, service, view)) {
     const isOld = (task: Task): boolean => isWanted(task) && !gone.includes(task) && isDirty(task, service, view);
     for (const task of slot.tasks.filter(isOld)) dismiss(plan, task);
@@ -221,8 +231,8 @@ function replace(plan: Plan, service: Service, slot: Slot, gone: readonly Task[]
 }
 
 /**
- * Keeps one of several wanted tasks: one of the service's present spec, unless it must wait for other services. The old
- * task that serves stops when its successor can take over. Returns false if the caller may start the successor.
+ * Of several desired tasks, keeps one: a task of the service's current spec, unless that must wait for other services.
+ * The old task that serves stops when its successor can take over. Returns false if the caller may start the successor.
  */
 function keepOne(plan: Plan, service: Service, wanted: readonly Task[]): boolean {
   const { view } = plan;
@@ -248,26 +258,29 @@ function replaceStopFirst(plan: Plan, old: Task, successor: Task, why?: TaskErro
   const at = startsAt(successor, plan.now);
   if (at > plan.now) plan.wake(at);
   else if (isAtLeast(successor.status.state, 'ready')) return void stopVoluntarily(plan, old, why);
-  // The old task may have the addresses that the successor waits for.
+  // The old task may hold the addresses that the successor waits for.
   if (isRefused(successor) && successor.status.state === 'new' && old.networks.length > 0) stopVoluntarily(plan, old);
 }
 
 /**
- * Keeps the old task running until its successor runs too, and their version has passed its trial. Returns false if the
- * caller may start the successor.
+ * Keeps the old task running until its successor runs too, and has passed the trial period. Returns false if the caller
+ * may start the successor.
  */
 function replaceStartFirst(plan: Plan, service: Service, old: Task, successor: Task): boolean {
   if (hasStoodTrial(plan, service, successor)) {
     stopVoluntarily(plan, old);
     return true;
   }
-  plan.isAttentive = true; // if the service's ports change meanwhile, no update is under way any more
+  plan.isAttentive = true; // no update may be in progress, as after a change of ports
   if (!isRefused(successor)) return !isAtLeast(successor.status.state, 'assigned');
   makeWay(plan, service, old, successor);
   return true;
 }
 
-/** Whether the task runs and is ready, and its version has shown that it does not end soon after its start. */
+/**
+ * Whether the task is running and ready, and its version has run long enough to show that it does not exit right after
+ * its start. If only time is missing, schedules a reconciliation.
+ */
 function hasStoodTrial(plan: Plan, service: Service, task: Task): boolean {
   if (!runsReady(task) || task.status.withdrawn) return false;
   const { running_since: since } = task;
@@ -277,7 +290,7 @@ function hasStoodTrial(plan: Plan, service: Service, task: Task): boolean {
   return until <= plan.now;
 }
 
-/** Returns the task that is nearest to running, and the oldest of several. */
+/** Returns the task that is closest to running; in a tie, the oldest. */
 function best(tasks: readonly Task[]): Task | undefined {
   const rank = (task: Task): number =>
     compareStates(task.status.state, 'new') + compareStates(task.desired_state, 'new');
@@ -285,8 +298,8 @@ function best(tasks: readonly Task[]): Task | undefined {
 }
 
 /**
- * Sets the desired state of a prepared task to `running` once its delay is over and the slot's other tasks have
- * stopped. It waits without a limit for one that writes to its copy of a volume.
+ * Sets the desired state of a prepared task to `running` once its restart delay has passed and the slot's other tasks
+ * have stopped. The wait for those is limited, unless one of them writes to the same copy of a volume.
  */
 function startWhenFree(plan: Plan, service: Service, slot: Slot, task: Task): void {
   const { view, now } = plan;

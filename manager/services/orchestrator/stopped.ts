@@ -1,7 +1,7 @@
 /**
- * Decides about a service that a user has stopped. Its tasks end, but stay stored, so that their logs can be read and
- * each slot finds its data again. Its update rests. After the start, the usual rules fill the empty slots.
- * Pure.
+ * Reconciles a service that a user has stopped. Its tasks are stopped but stay stored, so that their logs can be read
+ * and each slot finds its data again. Its update is suspended. When the service is started, the usual rules fill the
+ * empty slots. Pure.
  */
 import { groupBy } from '../../../lib/group-by.js';
 import { isJob } from '../../../model/service/job-runs.js';
@@ -23,7 +23,10 @@ export function reconcileStopped(plan: Plan, service: Service): void {
   if (plan.changes.length === 0 && !isJob(service)) clearFailedSlots(plan, service, tasks);
 }
 
-/** A slot that has failed for good begins again at the start. One that has done its work does not. */
+/**
+ * Clears the slots that the restart policy has given up on, so that they run again when the service is started. A slot
+ * that has completed its work does not run again.
+ */
 function clearFailedSlots(plan: Plan, service: Service, tasks: readonly Task[]): void {
   const ordinary = tasks.filter(({ canary }) => !canary);
   for (const slot of groupBy(ordinary, (task) => task.slot || task.node_id).values()) {

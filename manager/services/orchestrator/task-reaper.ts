@@ -1,10 +1,11 @@
 /**
- * The task reaper: deletes task objects that are not needed any more.
+ * The task reaper: deletes task objects that are no longer needed.
  *
  * - Owns: the deletion of every task object.
- * - Watches: tasks that are created or become unwanted, removed nodes, updates that end, the cluster's history limit.
+ * - Watches: tasks that are created or are no longer desired to run, removed nodes, updates that end, the cluster's
+ *   history limit.
  * - Writes: removals of tasks, for many slots in one transaction.
- * - Never: deletes a task that is wanted or may still have a container on an existing node; changes a task.
+ * - Never: deletes a task that is desired to run, or may still have a container on an existing node; changes a task.
  */
 import { isWanted } from '../../../model/task/state.js';
 import type { Task } from '../../../proto/types.js';
@@ -27,7 +28,7 @@ export class TaskReaper extends KeyedLoop {
     this.#dirty.clear();
   }
 
-  /** Handles many slots in one transaction, since the tasks of a large service end together. */
+  /** Handles many slots in one transaction, since the tasks of a large service terminate together. */
   protected async reconcile(): Promise<void> {
     const batch: SlotRef[] = [];
     for (const [key, ref] of this.#dirty) {
@@ -43,7 +44,7 @@ export class TaskReaper extends KeyedLoop {
         return changes;
       });
     } catch (error) {
-      this.#note(batch); // the loop retries after a pause
+      this.#note(batch); // the loop retries with a backoff
       throw error;
     }
     if (left) this.#note(batch);
@@ -61,7 +62,7 @@ export class TaskReaper extends KeyedLoop {
     cluster: (event) => {
       if (event.action === 'update' && historyOf(event.old) !== historyOf(event.object)) this.enqueueAll();
     },
-    // If a service is removed, its tasks become unwanted one by one.
+    // The removal of a service needs no handling here, since each of its tasks gets its own event.
     service: (event) => {
       if (event.action === 'update' && isUnfinished(event.old) && !isUnfinished(event.object))
         for (const task of this.options.store.view.tasks.byService(event.object.id)) this.#enqueueTask(task);

@@ -1,7 +1,8 @@
 /**
- * Decides which tasks leave a node that cannot start containers. Such a node cannot cancel a start either: when its
- * runtime returns, the container runs until the agent has stopped it. So only tasks that share no data with a successor
- * leave. They are stopped like those of a node that is down, which uses no restart attempt and fails no update.
+ * Decides which tasks are rescheduled away from a node that cannot start containers. Such a node cannot cancel a start
+ * either: when its runtime recovers, the container runs until the agent has stopped it. So only tasks that share no
+ * data with a successor are rescheduled. They are stopped like the tasks of a node that is down, which uses no restart
+ * attempt and fails no update.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { hasRuntimeFault } from '../../../model/node/faults.js';
@@ -15,10 +16,10 @@ import { isInPod } from '../../rules/tasks/pods.js';
 import type { StoreView } from '../../store/types.js';
 
 export const NODE_UNHEALTHY: TaskError = { err: 'its node cannot start containers', reason_code: 'node_unhealthy' };
-/** No event tells the orchestrator that another node has got room. */
+/** No event tells the orchestrator that another node has free resources again. */
 const RETRY_PERIOD: Millis = 10_000;
 
-/** Whether the task has not run, its node cannot start it, and a successor need not wait for its end. */
+/** Whether the task has not run yet, its node cannot start it, and a successor need not wait for it to terminate. */
 export function isStuckStarting(task: Task, service: Service, view: StoreView): boolean {
   const { state } = task.status;
   if (!isAtLeast(state, 'assigned') || isAfter(state, 'starting')) return false;
@@ -28,7 +29,7 @@ export function isStuckStarting(task: Task, service: Service, view: StoreView): 
   return !isBoundToNode && !task.spec.container_spec.mounts.some(writesSharedData);
 }
 
-/** Returns the stuck tasks for which another node has room. The others keep their place. */
+/** Returns the stuck tasks that fit on another node. The other stuck tasks stay where they are. */
 export function findTasksToReschedule(plan: Plan, service: Service, wanted: readonly Task[]): Task[] {
   const { view, now } = plan;
   const stuck = wanted.filter((task) => isStuckStarting(task, service, view));

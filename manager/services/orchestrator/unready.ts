@@ -1,7 +1,7 @@
 /**
- * Tasks that have been ready, and are not at present. Such a task takes one of its service's turns, so that no update
- * or move takes down another in addition. After its start period, they no longer wait for it: to an update, it has
- * failed then, and a drain continues.
+ * Handles tasks that were ready, but now fail their readiness check. Such a task counts against the parallelism of its
+ * service's updates and moves, so that they do not take down another task as well. They wait for it only for the
+ * check's start period: after that, an update counts the task as failed, and a drain continues.
  */
 import { nanosToMillis, parseTime, type Millis } from '../../../lib/clock.js';
 import { completeCheck, READY_DEFAULTS } from '../../../model/service/ready-check.js';
@@ -12,7 +12,10 @@ import type { Moment, Plan, Slot } from '../../rules/tasks/plan.js';
 import { isLost } from '../../rules/tasks/task.js';
 import { waitsUntil } from '../../rules/tasks/wait.js';
 
-/** Whether the slot's newest task is not ready, and is still expected back. The plan wakes when that ends. */
+/**
+ * Whether the slot's newest task is not ready, but may still recover in time. Schedules a reconciliation for the
+ * deadline.
+ */
 export function awaitsReadiness(plan: Plan, slot: Slot): boolean {
   const task = unreadyOf(plan, slot);
   const until = task ? awaitedUntil(task, plan.now) : plan.now;
@@ -34,7 +37,7 @@ function unreadyOf({ view }: Moment, { tasks }: Slot): Task | undefined {
 }
 
 export function awaitedUntil({ spec: { ready }, not_ready_since: since }: Task, now: Millis): Millis {
-  // Without a readiness check, it has failed a quick check on a node before 0.17.0.
+  // A task without a readiness check is not ready only if it has failed a quick check on a node older than 0.17.0.
   const { start_period } = ready ? completeCheck(ready) : READY_DEFAULTS;
   return waitsUntil(parseTime(since), nanosToMillis(start_period), now);
 }

@@ -1,8 +1,11 @@
 /**
- * Decides a service's rolling update: which slots get a task of the present spec next, and when the update is complete,
- * paused or rolled back. All input is stored, so a new leader continues where the last one was. If a command changes
- * the spec during an update, it clears `update_status` (manager/control), and a new update begins. A change that makes
- * no new version, such as one of the number of replicas, leaves the update as it is.
+ * Reconciles a service's rolling update: decides which slots (replica positions) get a task of the current spec next,
+ * and when the update is complete, paused or rolled back. At most `parallelism` slots are updated at once; each holds
+ * one "turn" until its new task has run or failed, and the update's delay has passed.
+ *
+ * All input is stored, so a new leader continues where the last one stopped. If a command changes the spec during an
+ * update, it clears `update_status` (manager/control), and a new update begins. A change that creates no new version,
+ * such as scaling, does not affect the update.
  */
 import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { allowGainedRoutes } from '../../../model/access/confined-by.js';
@@ -48,13 +51,13 @@ const WATCHING: UpdateMessage = {
   reason_code: 'watching',
 };
 
-/** A service's update: the present one, the last one, or one that would begin at this time. */
+/** A service's update: the current one, the last one, or one that would begin now. */
 interface Update {
   service: Service;
   rules: UpdateRules;
   /**
-   * Tasks created since this time belong to the update, even after it is complete. So a slot where it failed is not
-   * tried again.
+   * Tasks created since this time belong to the update, even after it is complete. So a slot in which the update has
+   * failed is not tried again.
    */
   since: string;
 }
@@ -65,43 +68,44 @@ const updateOf = (service: Service, now: Millis): Update => ({
   since: service.update_status?.started_at || rfc3339(now),
 });
 
-/** State of a slot in the update. */
+/** The state of a slot in the update. */
 interface Progress {
   slot: Slot;
   /**
-   * The slot needs a task of the present spec, or another one because the earlier ones failed, and this update has not
-   * created it yet.
+   * Whether the update has yet to create a task in the slot: the slot has no task of the current spec, or those that it
+   * had have failed.
    */
   pending: boolean;
   /**
-   * The update replaces, or has replaced, the slot's task. A slot that was up to date before and has only lost a task
-   * does not count.
+   * Whether the update replaces, or has replaced, the slot's task. False for a slot that was already up to date and has
+   * only lost a task.
    */
   touched: boolean;
   /**
-   * The slot had no task before the update began, because the service was scaled up since. It takes no turn, since its
-   * start stops nothing.
+   * Whether the slot had no task before the update began, because the service was scaled up since. Such a slot takes no
+   * turn, since its start stops nothing.
    */
   isNew: boolean;
   /**
-   * The first task of this update in the slot that has run or ended by itself. If there is none, the first wanted one.
+   * The update's first task in the slot that has run or exited on its own. If there is none, its first task that is
+   * desired to run.
    */
   first: Task | undefined;
-  /** When that task first ran, or ended by itself before it ran. */
+  /** When `first` began to run, or exited before it ran. */
   settledAt: Millis | undefined;
   /**
-   * A new task of the slot has neither run nor ended yet, for whatever reason it was created, so the slot may be
-   * without a running task. False if `pending`.
+   * Whether a new task of the slot, created for whatever reason, has neither run nor terminated yet, so that the slot
+   * may have no running task. False if `pending`.
    */
   underWay: boolean;
-  /** The task of this update that counts as the slot's failure: it has ended early, or is not ready for too long. */
+  /** The update's task that counts as the slot's failure: it has exited early, or has not been ready for too long. */
   failed: Task | undefined;
 }
 
 /**
- * Sets the start time of an update that a command has begun, or whose start time lies in the future because the clock
- * was set back. This time shows which tasks belong to the update. The leader creates these, so its clock counts, not
- * that of the manager that received the command. Returns whether it changed the service.
+ * Sets the start time of an update that a command has begun, or whose start time is in the future because the clock was
+ * set back. This time determines which tasks belong to the update. The leader creates those tasks, so it must come from
+ * the leader's clock, not from the manager that received the command. Returns whether it changed the service.
  */
 export function dateUpdate(plan: Plan, service: Service): boolean {
   const status = service.update_status;
@@ -112,8 +116,8 @@ export function dateUpdate(plan: Plan, service: Service): boolean {
 }
 
 /**
- * Deletes the version that a failure would restore, if another service got its published port before the update began.
- * While both claim the port, neither of them can be changed, and this one cannot be rolled back. Returns whether it
+ * Drops the spec to which a failure would roll back, if another service got its published port before the update began.
+ * While both services claim the port, neither can be changed, and this one cannot be rolled back. Returns whether it
  * changed the service.
  */
 export function forgetPreviousSpec(plan: Plan, service: Service): boolean {
@@ -143,8 +147,8 @@ export function updateService(plan: Plan, service: Service, slots: readonly Slot
 }
 
 /**
- * Watches the first tasks of a version that came while the service had none, as an update watches those that it has
- * replaced. A rollback then keeps the number of replicas.
+ * Monitors the first tasks of a version that was deployed while the service had no tasks, just as an update monitors
+ * its new tasks. A rollback then keeps the number of replicas.
  */
 function beginTrial(plan: Plan, service: Service, slots: readonly Slot[]): void {
   const { spec, previous_spec: previous } = service;
@@ -157,7 +161,7 @@ function beginTrial(plan: Plan, service: Service, slots: readonly Slot[]): void 
 /** Returns the task that failed last, if more tasks have failed than the update allows. */
 function culpritOf({ rules }: Update, all: readonly Progress[]): Task | undefined {
   if (rules.failureAction === 'continue') return undefined;
-  // Each slot counts as one failure at most. If the ratio allows a failure, the restart policy handles the task's
+  // Each slot counts as at most one failure. If the ratio tolerates a failure, the restart policy handles the task's
   // restarts.
   const touched = all.filter((progress) => progress.touched);
   const failed = touched.flatMap((progress) => progress.failed ?? []);
@@ -172,19 +176,19 @@ function startSlots(plan: Plan, { service, rules }: Update, all: readonly Progre
   const margin = getBatchMargin(service, view);
   const trial = trialOf({ view, now: now - margin }, service);
   // Behind Traefik, old tasks keep serving beside the new ones. Without a limit, a large service would need twice the
-  // room.
+  // resources.
   const isBounded = rules.isStartFirst && isFoundByTasks(service.spec.labels);
   let room = isBounded ? Math.max(rules.parallelism, Math.ceil(all.length / 2)) : Infinity;
   const isStopping = (task: Task): boolean => !isWanted(task) && task.status.state === 'running' && !isLost(task, view);
-  // A forced update would otherwise wait for the turn of a member that cannot start.
+  // An update that ignores the quorum would otherwise wait for the turn of a member that cannot start.
   const isGivenUp = ({ tasks }: Slot): boolean =>
     ignoresQuorum(service) && tasks.filter(isWanted).every((task) => isRefused(task) || isLost(task, view));
   const pending: Slot[] = [];
   for (const { slot, pending: isPending, underWay, settledAt, first, isNew } of all) {
     const isUnready = !isPending && awaitsReadiness(plan, slot);
     if (isNew && !isUnready) continue;
-    // On another node, the next task would find an empty volume. Meanwhile the slot has no running task, so it holds a
-    // turn, and no other slot loses its task too.
+    // The slot may wait for the node with its data, since on another node its next task would find an empty volume.
+    // Meanwhile it has no running task, so it holds a turn, and no other slot loses its task too.
     const awaited = dataAwaitedUntil(slot.tasks, service, plan);
     const pause = first && hasFailed(first, rules) ? rules.delay : Math.max(rules.delay, trial);
     const until = awaited ?? (settledAt === undefined ? now : waitsUntil(settledAt, pause + margin, now));
@@ -196,7 +200,7 @@ function startSlots(plan: Plan, { service, rules }: Update, all: readonly Progre
   let next: Task | undefined;
   for (const slot of pending.sort((a, b) => rank(a, service, view) - rank(b, service, view))) {
     const member = isClustered ? slot.tasks.find((task) => servesAsMember(task, view)) : undefined;
-    // A broken member needs no turn: it may become ready only when the others have the fix too.
+    // A broken member of a quorum group needs no turn: it may become ready only when the others have the fix too.
     const hasTurn = (free-- > 0 && room-- > 0) || (isClustered && !member);
     if (plan.full) return;
     if (hasTurn) startSlot(plan, service, slot);
@@ -209,7 +213,7 @@ function startSlots(plan: Plan, { service, rules }: Update, all: readonly Progre
 
 function startSlot(plan: Plan, service: Service, slot: Slot): void {
   const { view } = plan;
-  // A wanted task of the present spec has failed, which is why the slot gets another one.
+  // A task of the current spec does not keep running: it has failed, which is why the slot gets another one.
   const stays = (task: Task): boolean =>
     isDirty(task, service, view) && (serves(task, view) || updatesStartFirst(task, service, view));
   const leaving = slot.tasks.filter((task) => isWanted(task) && !stays(task));
@@ -219,9 +223,9 @@ function startSlot(plan: Plan, service: Service, slot: Slot): void {
 }
 
 /**
- * Returns the order of a slot in the update: smaller is earlier. First come slots whose task does not run or is not
- * ready, since their update interrupts nothing. Then come tasks that must leave their node anyway. Tasks without room
- * on any node come last: their successors may find no room either, and would delay the others.
+ * Returns the slot's position in the update order: lower is earlier. First come slots whose task is not running or not
+ * ready, since their update interrupts nothing. Then come tasks that must leave their node anyway. Tasks that fit on no
+ * node come last: their successors may not fit either, and would delay the others.
  */
 function rank({ tasks }: Slot, service: Service, view: StoreView): number {
   const wanted = tasks.filter(isWanted);
@@ -230,7 +234,7 @@ function rank({ tasks }: Slot, service: Service, view: StoreView): number {
   return wanted.some(isRefused) ? 3 : 0;
 }
 
-/** Completes the update when its last task has been watched for the monitoring period. */
+/** Completes the update once its last task has been monitored for the `monitor` period. */
 function completeWhenQuiet(plan: Plan, update: Update, all: readonly Progress[]): void {
   const { service } = update;
   const tried = all.flatMap(({ first }) => first ?? []);
@@ -239,7 +243,7 @@ function completeWhenQuiet(plan: Plan, update: Update, all: readonly Progress[])
   const but = failed.length === 0 ? '' : `, but ${failed.length} of ${tried.length} tasks failed`;
   const { update_status: status } = service;
   const isRollback = status?.state === 'rollback_started';
-  // No task has failed, so a command that waits has no other cause to show.
+  // If no task has failed, a waiting command has no other cause to show, so the message keeps it.
   const reason = updateReason(status);
   const cause = status && (reason === 'answered_worse' || reason === 'port_overdue') ? `; ${status.message}` : '';
   setStatus(plan, service, {
@@ -255,7 +259,7 @@ function isQuiet(plan: Plan, { service, rules, since }: Update, all: readonly Pr
   const tried = all.flatMap(({ first }) => first ?? []);
   if (tried.some((task) => settledAt(task) === undefined)) return false;
   if (all.some(({ slot, first }) => first && awaitsReadiness(plan, slot))) return false;
-  // An unhealthy task has failed only when it has ended, which may take its whole grace period.
+  // An unhealthy task counts as failed only when it has terminated, which may take its whole grace period.
   if (tried.some((task) => (task.status.withdrawn || task.status.unconfirmed) && serves(task, view))) return false;
   const times = [parseTime(since), ...all.flatMap((progress) => progress.settledAt ?? [])];
   const early = isRollingBack(service)
@@ -269,7 +273,10 @@ function isQuiet(plan: Plan, { service, rules, since }: Update, all: readonly Pr
   return until <= now;
 }
 
-/** Stores whether only time can show more. A deploy need not wait for that. */
+/**
+ * Sets the reason `watching` when all new tasks have passed their quick checks, and only the monitoring period remains.
+ * A deploy need not wait for that period.
+ */
 function noteWatching(plan: Plan, service: Service, tried: readonly Task[]): void {
   if (isRollingBack(service) || keepsForRollback(service)) return;
   const isWell = (task: Task): boolean => task.status.passed_quick_checks && runsReady(task) && !task.status.withdrawn;
@@ -277,7 +284,10 @@ function noteWatching(plan: Plan, service: Service, tried: readonly Task[]): voi
   if (hasEvidence !== isOnlyWatched(service)) setStatus(plan, service, hasEvidence ? WATCHING : IN_PROGRESS);
 }
 
-/** Whether the update holds on to something that the command after a deploy may want to remove, or to take. */
+/**
+ * Whether the previous spec holds a secret, config, network, port or route that a command after the deploy may want to
+ * remove or to use.
+ */
 function keepsForRollback({ spec, previous_spec: previous }: Service): boolean {
   const claimsOf = (one: ServiceSpec): (string | number)[] => [
     ...(['secret', 'config', 'network'] as const).flatMap((kind) => referencedIds(one, kind)),
@@ -288,9 +298,9 @@ function keepsForRollback({ spec, previous_spec: previous }: Service): boolean {
   return claimsOf(previous ?? spec).some((claim) => !present.includes(claim));
 }
 
-/** Why an update cannot continue. `because` continues a sentence such as "update paused". */
+/** Why an update cannot continue. `because` completes a sentence that begins like "update paused". */
 export interface Failure {
-  /** Undefined: no single task is to blame. */
+  /** The task that caused the failure. Undefined if no single task did. */
   culprit?: Task;
   because: string;
   reason_code: 'task_failed' | 'port_overdue' | 'answered_worse';
@@ -339,13 +349,13 @@ export function pauseOrRollBack(plan: Plan, service: Service, { culprit, because
       message: `update rolled back ${because}`,
       reason_code,
     });
-    // Who has caused the failed update has caused the way back too.
+    // The rollback is attributed to the user of the failed update, so it has the same restrictions (confinement).
     const by = service.confinement && { confinement: allowGainedRoutes(service.confinement, service.spec, next.spec) };
     plan.changes.push(...withRevision(plan, service, next, { ...by, cause: 'rolled_back', hasFailed: !isUntried }));
   } else setStatus(plan, service, { state: 'paused', message: `update paused ${because}`, reason_code });
 }
 
-/** A message changes only together with its code. */
+/** A message can only be changed together with its reason code. */
 type StatusChange = Partial<Omit<UpdateStatus, keyof UpdateMessage>> & (UpdateMessage | { message?: never });
 
 export function setStatus(plan: Plan, service: Service, change: StatusChange): void {
@@ -367,8 +377,8 @@ function withStatus(service: Service, change: StatusChange): Service {
 }
 
 /**
- * Returns the task that the update must replace in the slot. If none is wanted, this is the last one, if it is
- * outdated.
+ * Returns the task that the update must replace in the slot. If no task is desired to run, that is the last task, if it
+ * is outdated.
  */
 function outdatedOf({ tasks }: Slot, service: Service, view: StoreView): Task | undefined {
   const wanted = tasks.filter(isWanted);
@@ -381,15 +391,15 @@ function progressOf(moment: Moment, update: Update, slot: Slot): Progress {
   const { service, rules, since } = update;
   const { tasks } = slot;
   const outdated = outdatedOf(slot, service, view);
-  // The update's tasks of a slot come after the task that they replace.
+  // The update's tasks in a slot come after the task that they replace.
   const later = outdated ? tasks.slice(tasks.indexOf(outdated) + 1) : tasks;
   const fresh = later.filter((task) => isOfUpdate(task, service, since, view));
-  // A task that was given up before it ran, because its node was lost, decides nothing. Its successor does.
+  // A task that was abandoned before it ran, because its node was lost, does not count. Its successor does.
   const first = fresh.find((task) => settledAt(task) !== undefined) ?? fresh.find(isWanted);
   const settled = first && settledAt(first);
   const present = tasks.filter((task) => isWanted(task) && !isDirty(task, service, view));
   const isDue = (outdated !== undefined && present.length === 0) || isFailing(moment, update, slot);
-  // A task that was stopped before it ran, because its node became too small for it, does not count as tried.
+  // A task that was evicted before it ran does not count as an attempt.
   const isTried = fresh.some((task) => isWanted(task) || endedByItself(task));
   const pending = isDue && !isTried;
   const before = fresh[0] && tasks[tasks.indexOf(fresh[0]) - 1];
@@ -397,7 +407,7 @@ function progressOf(moment: Moment, update: Update, slot: Slot): Progress {
     before && !isDirty(before, service, view) && before.running_since !== '' && !hasFailed(before, rules);
   const isNew = !pending && tasks.length > 0 && tasks[0] === fresh[0];
   const touched = pending || (first !== undefined && !wasInOrder);
-  // A task that waits for its restart delay, or for room on a node, may wait for long. It took no turn to get there.
+  // A task that waits for its restart delay, or for resources on a node, may wait for long, and has not taken a turn.
   const coming = present.some((task) => settledAt(task) === undefined && task.start_after === '' && !isRefused(task));
   const underWay = !pending && (isMoving(slot) || (first ? settled === undefined : coming));
   const failed = first && (hasFailed(first, rules) ? first : overdueOf(moment, slot));
@@ -405,8 +415,8 @@ function progressOf(moment: Moment, update: Update, slot: Slot): Progress {
 }
 
 /**
- * Whether tasks of the present spec have failed in the slot, and none has done better since. An update that continues
- * after a pause begins with these slots, and stops no other task before they run.
+ * Whether tasks of the current spec have failed in the slot, and none has done better since. An update that resumes
+ * after a pause begins with these slots, and stops no other task until they run.
  */
 function isFailing(moment: Moment, { service, rules }: Update, slot: Slot): boolean {
   const { view, now } = moment;
@@ -424,8 +434,8 @@ function isFailing(moment: Moment, { service, rules }: Update, slot: Slot): bool
 }
 
 /**
- * Returns how many slots have a task that is starting or not ready. Slots that move, are new, or wait for room on a
- * node do not count.
+ * Returns how many slots have a task that is starting or not ready. Slots that are moving, are new, or wait for
+ * resources on a node do not count.
  */
 export function turnsTaken(plan: Plan, service: Service, slots: readonly Slot[]): number {
   const update = updateOf(service, plan.now);
@@ -436,26 +446,24 @@ export function turnsTaken(plan: Plan, service: Service, slots: readonly Slot[])
   }).length;
 }
 
-/**
- * Whether no task of the slot has run yet, as after the service was scaled up. So the slot's start interrupts nothing.
- */
+/** Whether no task of the slot has run yet, as after scaling up. Starting such a slot interrupts nothing. */
 const hasNeverRun = ({ tasks }: Slot): boolean => tasks.every((task) => task.running_since === '' && !task.ran_well);
 
 /**
  * Whether the task was created by this update, or by a restart during it. Its spec distinguishes it from tasks of other
- * versions, and its time from an earlier attempt with the same spec.
+ * versions, and its creation time from an earlier attempt with the same spec.
  */
 export function isOfUpdate(task: Task, service: Service, since: string, view: StoreView): boolean {
   return task.created_at >= since && !isDirty(task, service, view);
 }
 
-/** Returns when the task first ran, or failed before it ran. */
+/** Returns when the task began to run, or failed before it ran. Returns undefined if neither has happened yet. */
 export function settledAt(task: Task): Millis | undefined {
   if (task.running_since !== '') return parseTime(task.running_since);
   return endedByItself(task) || isPortOverdue(task) ? parseTime(task.updated_at) : undefined;
 }
 
-/** Whether the task ended by itself before it ran, or within the monitoring period, and had not done its work. */
+/** Whether the task exited on its own before it ran or within the monitoring period, without completing its work. */
 function hasFailed(task: Task, { failsWithin }: UpdateRules): boolean {
   if (!endedByItself(task) || isDone(task)) return false;
   return lifeOf(task) <= failsWithin;

@@ -1,6 +1,7 @@
 /**
- * The one way in which an update, a rollback, a drain or a rebalance stops a task that serves. A member of a clustered
- * store waits here while another one is unavailable, and `Task.awaited_member` tells users so. Pure.
+ * Every update, rollback, drain and rebalance stops a serving task through this file, which acts like a disruption
+ * budget. A member of a quorum group (a clustered store such as etcd) is not stopped while another member is
+ * unavailable, and `Task.awaited_member` shows that wait to users. Pure.
  */
 import { rfc3339 } from '../../../lib/clock.js';
 import {
@@ -21,21 +22,23 @@ import type { Moment, Plan } from '../../rules/tasks/plan.js';
 import { peerTasksOf } from '../../rules/tasks/pods.js';
 import { isDirty } from '../../rules/tasks/task.js';
 
-/** Returns false if the task must keep running. `why` is the reason in `service ps`. */
+/** Returns false if the task must keep running for now. `cause` is shown by `service ps`. */
 export function stopVoluntarily(plan: Plan, task: Task, why?: TaskError): boolean {
   const { awaited, locks } = decideTaskStop(plan, task);
   if (awaited) {
     noteWait(plan, task, awaited);
     return false;
   }
-  // The locks come first, since a transaction that is too long loses its end.
+  // The locks are written first, since a transaction that is too long is truncated at its end.
   for (const lock of locks) if (lock.id !== task.id) plan.lock(lock);
   plan.desire(task, 'shutdown', why);
   if (!task.owner_task) for (const { id } of peerTasksOf(task, plan.view)) plan.stopping.add(id);
   return true;
 }
 
-/** For a task whose turn has not come: tells users if another member is the reason. */
+/**
+ * For a task whose turn in an update has not come yet: records the unavailable member that it would wait for, if any.
+ */
 export function noteMemberWait(plan: Plan, task: Task): void {
   const { awaited } = decideTaskStop(plan, task);
   if (awaited) noteWait(plan, task, awaited);
@@ -55,20 +58,23 @@ function noteWait(plan: Plan, task: Task, { name, service, state, availableAt }:
   plan.awaitMember(task, { name, service: service.spec.name, state, since });
 }
 
-/** Call it after a decision without changes, since only that has looked at all tasks. */
+/**
+ * Clears `awaited_member` of tasks that no longer wait. Call it only for a plan without changes, since only such a plan
+ * has examined all tasks.
+ */
 export function clearEndedWaits(plan: Plan, service: Service): void {
   for (const task of plan.view.tasks.byService(service.id))
     if (task.awaited_member && isWanted(task) && !plan.waiting.has(task.id) && !plan.full) plan.awaitMember(task, null);
 }
 
 /**
- * Whether the update of a dependency waits for the group, while the dependent itself is an unavailable member of that.
- * Each would wait for the other for ever, so the dependent goes first.
+ * Whether the update of a dependency waits for its quorum group, while the dependent itself is an unavailable member of
+ * that group. They would wait for each other forever, so the dependent goes first.
  */
 export function awaitsDependent({ view, now }: Moment, dependency: Service, dependent: Service): boolean {
   if (!dependent.spec.quorum?.group) return false;
   const group = listGroupServices(view, dependent);
-  // The dependency may wait through a chain of others.
+  // The dependency may be waiting through a chain of other services.
   const isWaiting = group.some(({ id }) => id !== dependent.id && findMemberWait(view.tasks.byService(id)));
   if (!isWaiting || !group.some(({ id }) => id === dependency.id)) return false;
   const needsNewVersion = ({ name, state, task }: QuorumMember): boolean =>

@@ -1,8 +1,11 @@
-/** The services that wait for others. A look-up costs as much as it finds, since each event of a task makes one. */
+/**
+ * An index of which services wait for which other services. Each task event causes a lookup, so a lookup costs only as
+ * much as it finds.
+ */
 export class Waiters {
-  /** The names of the awaited services, by the id of the one that waits. */
+  /** The names of the awaited services, by the id of the waiting service. */
   readonly #awaited = new Map<string, readonly string[]>();
-  /** The other way round. */
+  /** The ids of the waiting services, by the name of the awaited service. */
   readonly #byName = new Map<string, Set<string>>();
 
   set(serviceId: string, names: readonly string[]): void {
@@ -14,7 +17,7 @@ export class Waiters {
     else this.#awaited.delete(serviceId);
     for (const name of names) this.#byName.set(name, (this.#byName.get(name) ?? new Set<string>()).add(serviceId));
   }
-  /** Returns the ids of those that wait for the service with this name, or for any service. */
+  /** Returns the ids of the services that wait for the named service, or without a name, for any service. */
   of(name?: string): Iterable<string> {
     return name === undefined ? this.#awaited.keys() : (this.#byName.get(name) ?? []);
   }

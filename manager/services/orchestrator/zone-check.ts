@@ -1,7 +1,7 @@
 /**
- * Schedules follow the rules for time zones that are built into the leader's Node.js. Those are as old as its release,
- * whereas the host gets new ones with its updates. This compares the two, so that users learn of a difference before a
- * job runs at the wrong hour.
+ * Schedules follow the time zone rules that are built into the leader's Node.js. Those are as old as that Node.js
+ * release, whereas the host's tzdata gets updates. This file compares the two, so that users learn of a difference
+ * before a job runs at the wrong hour.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,17 +14,17 @@ import { zoneOf } from '../../../model/service/schedule.js';
 import type { Service } from '../../../proto/types.js';
 import type { Plan } from '../../rules/tasks/plan.js';
 
-/** Returns the warning about a zone, or "" if there is none. */
+/** Returns the warning about a time zone, or "" if there is none. */
 export type ZoneWarning = (zone: string) => string;
 
-/** A year includes both changes of the clocks. */
+/** A year includes both daylight saving transitions. */
 const AHEAD: Millis = 366 * DAY;
-/** All of today's zones change at whole quarters of an hour. */
+/** All current time zones change their offset on a quarter of an hour. */
 const STEP: Millis = 900_000;
 /** The host's rules may be updated at any time. */
 const CHECK_EVERY: Millis = HOUR;
 
-/** Keeps the service's `zone_warning` true. Returns true if it changes the service. */
+/** Keeps the service's `zone_warning` up to date. Returns true if it changes the service. */
 export function noteZoneWarning(plan: Plan, service: Service, warningOf: ZoneWarning): boolean {
   const zones = [service.spec.schedule, service.spec.auto_update].flatMap((schedule) => zoneOf(schedule) ?? []);
   if (zones.length > 0) plan.wake(plan.now + CHECK_EVERY);
@@ -34,7 +34,10 @@ export function noteZoneWarning(plan: Plan, service: Service, warningOf: ZoneWar
   return true;
 }
 
-/** Compares Node.js with the files in `folder`, once in a while for each zone. Also logs each new warning. */
+/**
+ * Returns a function that compares Node.js's rules with the files in `folder`. It caches each zone's result for
+ * CHECK_INTERVAL, and logs each new warning.
+ */
 export function hostZoneWarnings(
   { clock, log }: { clock: Clock; log: Log },
   folder = '/usr/share/zoneinfo',
@@ -56,7 +59,8 @@ export function hostZoneWarnings(
 }
 
 /**
- * Node.js takes a name in any case, and spells some names in a former way that the host may lack. So both are tried.
+ * Node.js accepts a name in any case, and resolves some names to an old spelling that the host may lack. So both
+ * spellings are tried.
  */
 function readZone(folder: string, zone: string, log: Log): Zone | undefined {
   const spelled = new Intl.DateTimeFormat('en-US', { timeZone: zone }).resolvedOptions().timeZone;

@@ -1,4 +1,7 @@
-/** Finds and copies pulled images in the engines of nodes. */
+/**
+ * Finds images that were pulled from a registry in the nodes' engines, and copies them from node to node. A copied
+ * image has a special local name, since a loaded image cannot keep its digest.
+ */
 import { createHash } from 'node:crypto';
 import { text } from 'node:stream/consumers';
 import { buildsOf, exportQuery, isIncomplete, type Build } from '../../../engine/images/answers.js';
@@ -13,13 +16,16 @@ import { travelsOnlyWhole } from '../images/engines.js';
 import type { NodeImages } from '../images/node-images.js';
 import { stackOf, type LayerSupply, type StoredImage } from '../images/supply.js';
 
-/** What a node says of an image that it has pulled, or has a copy of. */
+/** What a node reports about an image that it has pulled, or has a copy of. */
 export interface ImageOnNode {
   nodeId: string;
-  /** Its own, or that of the copy. */
+  /** The image's own name, or the name of its copy. */
   name: string;
   imageId: string;
-  /** False: the engine keeps images in containerd, where the id is the digest of a manifest. */
+  /**
+   * Whether `imageId` is the digest of the configuration. False if the engine keeps images in containerd, where the id
+   * is the digest of a manifest.
+   */
   isIdOfConfig: boolean;
   builds: readonly Build[];
   layers: readonly string[];
@@ -30,16 +36,19 @@ export interface PullCopy {
   image: string;
   from: ImageOnNode;
   build: Build;
-  /** The digests of the configurations that the source may send. Only a manager may send any. */
+  /** The digests of the configurations that the source may send. `any` is only for a manager, which is trusted. */
   accepted: readonly string[] | 'any';
   to: string;
 }
 
-/** The promises reject with any error of a node or of the way to it, and when `signal` is aborted. */
+/** The promises reject with any error of a node or of the connection to it, and when `signal` is aborted. */
 export interface PullEngines {
-  /** Returns the image or else its copy, but only with all layers. */
+  /** Returns the image, or else its copy, if the node has all of its layers. */
   find(nodeId: string, image: string, signal: AbortSignal): Promise<ImageOnNode | undefined>;
-  /** Also true for an incomplete image, which the engine cannot export, but can often run. */
+  /**
+   * Whether the engine knows the name. Also true for an incomplete image, which the engine cannot export, but can often
+   * run.
+   */
   hasName(nodeId: string, image: string, signal: AbortSignal): Promise<boolean>;
   /** Returns the digest of the configuration of each build. */
   configsOf(holding: ImageOnNode, signal: AbortSignal): Promise<string[]>;
@@ -52,7 +61,10 @@ const sha256 = (config: string): string => `sha256:${createHash('sha256').update
 const chooseLoadedName = (image: string): string => (digestOf(image) === '' ? fullName(image) : copyName(image));
 
 export function pullEngines(supply: LayerSupply, onCopied: TaskContainers['noteLoad']): PullEngines {
-  /** The store keeps each layer under its true digest, so a true configuration leads only to true layers. */
+  /**
+   * The layer store keeps each layer under the digest of its content, so a verified configuration leads only to genuine
+   * layers.
+   */
   async function read(source: NodeImages, { image, from, build, accepted }: PullCopy): Promise<StoredImage> {
     const name = chooseLoadedName(image);
     const stack = stackOf(name);

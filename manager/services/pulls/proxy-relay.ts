@@ -1,7 +1,8 @@
 /**
- * The loop that copies the proxy's image to the nodes that cannot pull it. Its keys are ids of nodes.
+ * The leader's loop that copies the reverse proxy's image to the nodes that cannot pull it. The loop's keys are node
+ * ids.
  *
- * - Watches: proxies that do not serve with the wanted image, its name and its pin.
+ * - Watches: proxies that are not serving with the desired image; that image's name and pinned digest.
  * - Writes: nothing. The node finds the copy when it next tries to start the proxy.
  */
 import { delayAfter } from '../../../lib/backoff.js';
@@ -14,13 +15,13 @@ import { nodeLevel } from '../../rules/objects/levels.js';
 import type { Watches } from '../../store/watches.js';
 import type { ImageSources } from './sources.js';
 
-/** Sites are down on the node meanwhile, so the pause stays short. */
+/** The node serves no sites meanwhile, so the backoff stays short. */
 const RETRY_MS_MAX = 300_000;
 
 export class ProxyImageRelay extends KeyedLoop<LoopOptions & { sources: ImageSources }> {
   readonly name = 'proxy-image-relay';
   protected override readonly concurrency = limits.image_copies_max;
-  /** By node. */
+  /** The number of attempts, by node id. */
   readonly #tries = new Map<string, number>();
 
   protected enqueueAll(): void {

@@ -1,8 +1,9 @@
 /**
- * The loop that records which images the registries show to each service. It does so at once, since the login of a CI
- * job ends with that job. Its keys are ids of services.
+ * The leader's loop that creates pull records. A pull record proves that the registry has shown an image to a service's
+ * credentials, so that the service's tasks may get the image from another node when a pull fails. The registry is asked
+ * at once, since the credentials of a CI job expire with that job. The loop's keys are service ids.
  *
- * - Watches: services with a digest, and the feature level.
+ * - Watches: services whose image has a digest, and the feature level.
  * - Writes: `Service.pulled_images`.
  */
 import { delayAfter } from '../../../lib/backoff.js';
@@ -36,7 +37,7 @@ const lacksRecord = (service: Service): boolean =>
 export class PullRecorder extends KeyedLoop<LoopOptions & { registry: Registry }> {
   readonly name = 'pull-recorder';
   protected override readonly concurrency = CONCURRENT_KEYS;
-  /** By service. */
+  /** The number of consecutive failures, by service id. */
   readonly #failures = new Map<string, number>();
 
   protected enqueueAll(): void {
@@ -68,7 +69,7 @@ export class PullRecorder extends KeyedLoop<LoopOptions & { registry: Registry }
     await store.update((view) => recording(view, id, { name: canonicalName(image), platforms, configs: [] }));
   }
 
-  /** A new login is tried at once. */
+  /** Retries with a backoff. New credentials are tried at once, since the change enqueues the service. */
   #retry(id: string, reason: string): void {
     const failures = (this.#failures.get(id) ?? 0) + 1;
     this.#failures.set(id, failures);
@@ -76,14 +77,19 @@ export class PullRecorder extends KeyedLoop<LoopOptions & { registry: Registry }
   }
 }
 
-/** A refusal lasts, and registries lock accounts after many wrong logins. */
+/**
+ * The backoff is longer after a refusal, which tends to last. Registries also lock accounts after many failed logins.
+ */
 export function delayAfterLookup(failures: number, reason: string): Millis {
   const isRefusal = wantsLogin(reason) || isRateLimited(reason);
   const first = isRefusal ? limits.registry_pause_ms_first : limits.image_retry_ms_first;
   return delayAfter(failures, first, limits.registry_pause_ms_max);
 }
 
-/** Returns the record of a service of the same stack or with the same login, such as the primary of a standby. */
+/**
+ * Returns the image's record from a service of the same stack or with the same credentials, such as the primary of a
+ * standby.
+ */
 function sharedRecord(view: StoreView, { spec: { labels, task_template } }: Service): PulledImage | undefined {
   const [stack, login] = [labels[STACK_LABEL], loginOf(task_template)];
   for (const other of view.services.values()) {
@@ -95,7 +101,7 @@ function sharedRecord(view: StoreView, { spec: { labels, task_template } }: Serv
   return undefined;
 }
 
-/** Stores the record, and drops those that no version or task of the service has any more. */
+/** Stores the record, and drops the records of images that no version or task of the service uses any more. */
 export function recording(view: StoreView, serviceId: string, record: PulledImage): StoreChange[] {
   const service = view.services.get(serviceId);
   if (!service) return [];

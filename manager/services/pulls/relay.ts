@@ -1,8 +1,9 @@
 /**
- * The loop that copies images to the nodes whose pulls have failed. Its keys are ids of nodes.
+ * The leader's loop that copies images from other nodes to the nodes whose pulls have failed. The loop's keys are node
+ * ids.
  *
  * - Watches: tasks with the reason `awaits_image`.
- * - Writes: `Task.expects_image`, if no copy will come.
+ * - Writes: clears `Task.expects_image` if no copy is possible, so that the node rejects the task.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { groupBy } from '../../../lib/group-by.js';

@@ -1,4 +1,8 @@
-/** Brings an image to a node, from its registry or from another node. */
+/**
+ * Gets an image onto a node, from its registry or from another node. This covers the images of services that have a
+ * pull record (the proof that the registry has shown the image to the service), and system images (the proxy and
+ * restic), which the cluster pins to a digest.
+ */
 import { buildFor, hostOf } from '../../../engine/images/answers.js';
 import type { Millis } from '../../../lib/clock.js';
 import { messageOf } from '../../../lib/errors.js';
@@ -24,21 +28,26 @@ interface Options extends Pick<LoopOptions, 'store' | 'clock' | 'log'> {
   callNode: CallNode;
 }
 
-/** Each try moves the whole image, and after so many the cause is most likely on the target, such as its disk. */
+/**
+ * Each attempt transfers the whole image. After this many failures the cause is most likely on the target node, such as
+ * a full disk.
+ */
 const FAILED_COPIES_MAX = 3;
 
-/** A version of a service. */
+/** Identifies a version of a service, as a task does. */
 type Version = Pick<Task, 'service_id' | 'spec' | 'run'>;
 
 interface WantedImage {
-  /** With its digest, unless it is a system image without a pin. */
+  /** The image with its digest, unless it is a system image that is not pinned. */
   image: string;
   login: string;
-  /** See `PulledImage.configs`. */
+  /**
+   * The digests of the image's known configurations (`PulledImage.configs`). Without any, only managers are sources.
+   */
   configs: readonly string[];
   /** Undefined for a system image. */
   service?: Service;
-  /** See the call `image-prepare`. */
+  /** An additional tag for the image after the pull. See the call `image-prepare`. */
   tagAs?: string;
 }
 
@@ -57,7 +66,10 @@ const describeSystemImage = ({ pin, configs }: SystemImage): WantedImage => ({
   tagAs: copyName(pin),
 });
 
-/** Returns the nodes that answer: first the managers, then those with tasks of the service, then those that fit it. */
+/**
+ * Returns the reachable nodes that most likely have the image: first the managers, then nodes with tasks of the
+ * service, then nodes that meet its constraints.
+ */
 export function likelyHolders(view: StoreView, service: Service | undefined): Node[] {
   const withTasks = new Set(Array.from(service ? view.tasks.byService(service.id) : [], ({ node_id }) => node_id));
   const rank = (node: Node): number =>
@@ -70,7 +82,7 @@ export function likelyHolders(view: StoreView, service: Service | undefined): No
     .map(({ node }) => node);
 }
 
-/** The methods log what fails on a node, and throw only when their signal is aborted. */
+/** The methods log failures on nodes, and throw only when their signal is aborted. */
 export class ImageSources {
   readonly #options: Options;
 
@@ -84,20 +96,20 @@ export class ImageSources {
     );
   }
 
-  /** Returns whether the node has the image afterwards. Does nothing for a service without a record. */
+  /** Returns whether the node has the image afterwards. Does nothing for a service without a pull record. */
   async pullOrCopy(version: Version, nodeId: string, signal: AbortSignal): Promise<boolean> {
     const wanted = describeVersion(this.#options.store.view, version);
     if (!wanted) return false;
     return (await this.find(nodeId, wanted.image, signal)) !== undefined || this.#fetch(wanted, nodeId, signal);
   }
 
-  /** The same without a pull. */
+  /** Like `pullOrCopy`, but does not try to pull. */
   async copy(version: Version, to: string, signal: AbortSignal): Promise<boolean> {
     const wanted = describeVersion(this.#options.store.view, version);
     return wanted !== undefined && this.#copy(wanted, to, signal);
   }
 
-  /** Returns what the node has afterwards. */
+  /** Returns the image as the node has it afterwards, or undefined if it could not be supplied. */
   async pullOrCopySystemImage(
     pinned: SystemImage,
     nodeId: string,
@@ -109,8 +121,8 @@ export class ImageSources {
   }
 
   /**
-   * `image`: as the settings name it. Returns the name under which the node has it afterwards, or undefined if the node
-   * must try by itself.
+   * `image` is the name from the settings. Returns the name under which the node has the image afterwards, or undefined
+   * if the node must try to pull it itself.
    */
   async supplySystemImage(
     image: string,
@@ -130,7 +142,8 @@ export class ImageSources {
     const pinned = findSystemImage(store.view.cluster(), image);
     if (pinned && mayPull && state === 'missing')
       return (await this.pullOrCopySystemImage(pinned, nodeId, signal))?.name;
-    // Without a pin, no node would look for the copy of a digest, and the cleaner would remove it.
+    // A digest that is not pinned is not copied: no node would look for the copy, and the image cleaner would remove
+    // it.
     if (!pinned && digestOf(image) !== '') return undefined;
     const wanted = pinned ? describeSystemImage(pinned) : { image, login: '', configs: [] };
     if (!(await this.#copy(wanted, nodeId, signal))) return undefined;

@@ -1,8 +1,10 @@
 /**
- * The loop that keeps each private image on two nodes, and learns the content of images from the managers that have
- * them. Its keys are ids of services.
+ * The leader's loop that keeps each private image on two nodes, so that tasks can start when the registry is down or
+ * its credentials have expired. It also records the digests of each image's configurations from a manager that has the
+ * image, so that copies from workers can be verified. The loop's keys are service ids.
  *
- * - Watches: the records and logins of services, their first containers, and nodes that come or go.
+ * - Watches: the pull records (`pulled_images`) and credentials of services, their first containers, and nodes that
+ *   come or go.
  * - Writes: `PulledImage.configs`.
  */
 import { buildFor, hostOf } from '../../../engine/images/answers.js';
@@ -25,11 +27,14 @@ import { loginOf, recording } from './recorder.js';
 import { likelyHolders, type ImageSources } from './sources.js';
 
 const HOLDERS = 2;
-/** The tasks of a lost node go first. */
+/** Lets the tasks of a lost node be replaced first. */
 const AFTER_NODE_CHANGE: Millis = 10_000;
-/** No event reports a prune. */
+/** Nodes are polled, since no event reports a prune. */
 const CHECK_AGAIN: Millis = 600_000;
-/** The first retry comes while a CI job's login lasts. Few follow, since that login may have expired. */
+/**
+ * The first retry comes while a CI job's credentials are still valid. Later retries are rare, since the credentials may
+ * have expired.
+ */
 const retryAfter = (failures: number): Millis =>
   delayAfter(failures, limits.image_retry_ms_first, limits.registry_pause_ms_max, 10);
 
@@ -46,9 +51,9 @@ const pullOf = (service: Service): string => `${recordOf(service)?.name} ${login
 export class SpareImages extends KeyedLoop<Options> {
   readonly name = 'spare-images';
   protected override readonly concurrency = limits.image_copies_max;
-  /** By service: how many runs in a row have failed, since its image or its login has changed. */
+  /** For each service, the number of consecutive failures since its image or credentials last changed. */
   readonly #failures = new Map<string, number>();
-  /** The services that a further container would not help. */
+  /** The services for which a new container need not trigger another run. */
   readonly #settled = new Set<string>();
   #cancelSurvey: Cancel | undefined;
 
@@ -109,7 +114,7 @@ export class SpareImages extends KeyedLoop<Options> {
     if (isPrivate(service)) this.enqueueAfter(id, hasWorked ? CHECK_AGAIN : retryAfter(failures));
   }
 
-  /** Asks only managers that have run the image, and only if there are workers whose copies need a check. */
+  /** Queries only managers that have run the image, and only if there are workers whose copies need verification. */
   async #learnPublic(service: Service, nodes: readonly Node[], signal: AbortSignal): Promise<boolean> {
     const { store, sources } = this.options;
     if (nodes.every(isTrusted)) return true;
@@ -135,7 +140,7 @@ export class SpareImages extends KeyedLoop<Options> {
       if (holding && isTrusted(node)) isLearned = await this.#learn(service, holding, signal);
     };
     for (const node of nodes) if (holdings.size < HOLDERS) await ask(node);
-    // Only a node that has the image can tell how much room it takes.
+    // Only a node that has the image can tell its size.
     const [model] = holdings.values();
     if (!model) return true;
     this.#settled.add(service.id);
@@ -146,7 +151,7 @@ export class SpareImages extends KeyedLoop<Options> {
       if (!isNeeded || holdings.has(node) || !mayHold(node, service, model)) continue;
       if (!(await this.#hasRoom(node, model, signal))) continue;
       if (await sources.pullOrCopy({ service_id: service.id, spec, run: null }, node.id, signal)) await ask(node);
-      else if (++failures === HOLDERS) break; // the cause is hardly on the nodes
+      else if (++failures === HOLDERS) break; // the cause is probably not on the nodes
     }
     return failures === 0 && isLearned;
   }
@@ -166,7 +171,10 @@ export class SpareImages extends KeyedLoop<Options> {
     return Boolean(pullRecordOf(this.options.store.view.services.get(id), spec.task_template)?.configs.length);
   }
 
-  /** Returns false if the manager cannot tell. With containerd, that takes an export of the whole image. */
+  /**
+   * Stores the digests of the image's configurations. Returns false if the manager cannot provide them. With
+   * containerd, that takes an export of the whole image.
+   */
   async #learn(service: Service, ofManager: ImageOnNode, signal: AbortSignal): Promise<boolean> {
     const { store, engines, log } = this.options;
     if (this.#isVerifiable(service)) return true;
@@ -184,7 +192,7 @@ export class SpareImages extends KeyedLoop<Options> {
   }
 }
 
-/** A worker that may not run the service gets neither its login nor its image. */
+/** A worker that may not run the service gets neither its credentials nor its image. */
 const mayHold = (node: Node, service: Service, { builds }: ImageOnNode): boolean =>
   nodeLevel(node) >= PULLS_LEVEL &&
   buildFor(builds, hostOf(node.description))?.runs === 'natively' &&

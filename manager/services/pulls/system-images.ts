@@ -1,6 +1,6 @@
 /**
- * The loop that pins the images of HAProxy and restic, and keeps them on the managers. Its keys are images, as the
- * settings name them.
+ * The leader's loop that pins the system images (HAProxy and restic) to digests, and keeps them on the managers, so
+ * that nodes can get them while the registry is down. The loop's keys are images, as the settings name them.
  *
  * - Watches: routes, backup targets, the cluster's settings, and which managers are ready.
  * - Writes: `Cluster.system_images`.
@@ -27,7 +27,7 @@ import type { PullEngines } from './engines.js';
 import { delayAfterLookup } from './recorder.js';
 import type { ImageSources } from './sources.js';
 
-/** No event reports a prune. */
+/** Managers are polled, since no event reports a prune. */
 const CHECK_AGAIN: Millis = 600_000;
 
 interface Options extends LoopOptions {
@@ -44,7 +44,10 @@ function listNeededImages(view: StoreView): string[] {
   return hasRoutes ? [proxyImageOf(view.cluster()), ...ofTargets] : ofTargets;
 }
 
-/** Also drops the images that no setting names any more. One that is only unused stays, since nodes have it by its pin. */
+/**
+ * Also drops the images that no setting names any more. An image that is merely unused is kept, since nodes have it
+ * under its pinned digest.
+ */
 function storeImage(view: StoreView, stored: SystemImage): StoreChange[] {
   const cluster = view.cluster();
   if (!cluster) return [];
@@ -56,7 +59,7 @@ function storeImage(view: StoreView, stored: SystemImage): StoreChange[] {
 export class SystemImageKeeper extends KeyedLoop<Options> {
   readonly name = 'system-image-keeper';
   protected override readonly concurrency = limits.image_copies_max;
-  /** The images that have a turn ahead, with the number of turns in a row that have failed. */
+  /** The images that are queued or scheduled, each with its number of consecutive failures. */
   readonly #failures = new Map<string, number>();
 
   protected enqueueAll(): void {
@@ -102,7 +105,10 @@ export class SystemImageKeeper extends KeyedLoop<Options> {
     this.enqueue(image);
   }
 
-  /** Returns whether all have it. Each gets it, since they may differ in their platforms, and the images are small. */
+  /**
+   * Returns whether all ready managers have the image. Each gets it, since their platforms may differ, and the images
+   * are small.
+   */
   async #keepOnManagers(pinned: SystemImage, signal: AbortSignal): Promise<boolean> {
     const { store, sources, engines, log } = this.options;
     let isKept = true;

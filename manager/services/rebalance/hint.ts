@@ -1,4 +1,7 @@
-/** Tasks do not move back by themselves after a drain, so one lost node may take a whole replicated service down. */
+/**
+ * Suggests a rebalance in `swarm status`. Tasks do not move back by themselves after a drain, so all replicas of a
+ * service may end up on one node, whose loss would take the service down.
+ */
 import { mapInSteps, type Steps } from '../../../lib/slices.js';
 import { someOf } from '../../../lib/some-of.js';
 import { localVolumes } from '../../../model/service/local-volumes.js';
@@ -10,7 +13,7 @@ import { byName } from './rebalance.js';
 
 const NAMED_MAX = 5;
 
-/** Returns a note for `swarm status` about services with all replicas on one node, if a rebalance would spread them. */
+/** Returns a note about the services with all replicas on one node, if a rebalance would spread them. */
 export function* findSpreadHints(view: StoreView): Steps<string[]> {
   const found = yield* mapInSteps(view.services.values(), (service) => (isOnOneNode(service, view) ? [service] : []));
   const services = byName(found.flat());

@@ -1,11 +1,15 @@
+/**
+ * Finds the next task move that improves a service's spread. The nodes form a tree with one level for each spread
+ * preference; a branch is the set of nodes that share a label value.
+ */
 import { groupBy } from '../../../lib/group-by.js';
 import type { NodeInfo } from '../../rules/placement/node-info.js';
 import type { LabelReader } from '../scheduler/spread.js';
 
-/** A service, as the search for a better spread needs it. */
+/** What the search for a better spread needs to know about a service. */
 export interface Spread {
   readonly serviceId: string;
-  /** One reader for each level of its spread preferences, first to last. */
+  /** One label reader for each of the service's spread preferences, in order. */
   readonly readers: readonly LabelReader[];
   /** Whether the node has a task that may move away. */
   gives(node: NodeInfo): boolean;
@@ -20,10 +24,10 @@ interface Branch {
 }
 
 /**
- * Returns the move that improves the spread most, by the scheduler's order of preference. It finds the first level on
- * which two branches differ by two tasks or more, and moves a task from the fullest to the emptiest one. Undefined: the
- * spread cannot be improved. Each move reduces the sum of the squared counts on its level, and leaves the levels above
- * unchanged, so the number of moves is limited.
+ * Returns the move that improves the spread most, in the scheduler's order of preference, or undefined if there is
+ * none. It finds the first level on which two branches differ by two tasks or more, and moves a task from the fullest
+ * branch to the emptiest. Each move reduces the sum of the squared counts on its level, and leaves the levels above
+ * unchanged, so repeated calls terminate.
  */
 export function nextMove(
   nodes: readonly NodeInfo[],
@@ -53,7 +57,7 @@ export function nextMove(
   return undefined;
 }
 
-/** Without a reader, each node is a branch of its own. */
+/** Below the last spread preference, each node is its own branch. */
 function branchesOf(nodes: readonly NodeInfo[], { serviceId }: Spread, readers: readonly LabelReader[]): Branch[] {
   const [reader] = readers;
   const byName = groupBy(nodes, (info) => (reader ? reader(info.node) : info.id));

@@ -1,16 +1,15 @@
 /**
- * The loop that rebalances services after a node has joined.
+ * The leader's loop that rebalances services after a node has arrived, that is, has joined or become available again.
  *
- * - Owns: nothing. It asks tasks of services with `rebalance: rebalance_on_join` to move, as a user's `service
+ * - Owns: nothing. It requests moves for tasks of services with `rebalance: rebalance_on_join`, as a user's `service
  *   rebalance` does.
- * - Watches: nodes that become ready and active, or get an image; tasks that were asked to move.
+ * - Watches: nodes that become ready and active, or get an image; tasks with a request to move.
  * - Writes: `relocation` of tasks.
  * - Never: moves tasks of a service that has not opted in, or of two services at the same time. It handles each service
- *   once for each arrival, and does not retry a cancelled move before the next one.
+ *   once for each arrival, and does not retry a cancelled move before the next arrival.
  *
- * It waits until no node has arrived for a while, so that a host that restarts repeatedly causes no moves. A new leader
- * checks once, since a node may have arrived shortly before the last leader stopped. In a balanced cluster, this
- * changes nothing.
+ * Arrivals are debounced, so that a host that restarts repeatedly causes no moves. A new leader checks once, since a
+ * node may have arrived shortly before the last leader stopped. In a balanced cluster, this changes nothing.
  */
 import type { Cancel } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -28,8 +27,7 @@ const NEXT = 'next service';
 export class RebalanceOnJoin extends KeyedLoop {
   readonly name = 'rebalance-on-join';
   /**
-   * Ids of services that were not checked since the last arrival, in the order of their names. Each arrival replaces
-   * the array.
+   * The services that have not been checked since the last arrival, sorted by name. Each arrival replaces the array.
    */
   #due: readonly string[] = [];
   #settling: Cancel | undefined;
@@ -64,7 +62,7 @@ export class RebalanceOnJoin extends KeyedLoop {
       const moves = await askToMove(this.options, planned);
       const [first] = planned;
       if (first) log.info({ service: first.service_name, tasks: moves.length }, 'moving tasks to new nodes');
-      // Otherwise, a node has arrived meanwhile.
+      // If the array was replaced, a node has arrived meanwhile, and all services are due again.
       if (due === this.#due) this.#due = first ? due.slice(due.indexOf(first.service_id) + 1) : [];
     }
   }
@@ -86,7 +84,7 @@ function isArrival(event: EventOf<'node'>): boolean {
   return event.action === 'create' || !isOpen(event.old) || hasGainedImage(event.old, event.object);
 }
 
-/** A node that has joined takes no tasks with an image that is never pulled before it has a copy. */
+/** An image that is never pulled must first be copied to a new node. Only then can the node take tasks that use it. */
 const hasGainedImage = (old: Node, { images }: Node): boolean =>
   old.images.some((was) => was.obstacle !== '' && images.some((is) => is.name === was.name && is.obstacle === ''));
 

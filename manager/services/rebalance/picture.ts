@@ -11,20 +11,21 @@ import { isDirty } from '../../rules/tasks/task.js';
 import type { StoreView } from '../../store/types.js';
 
 /**
- * The nodes and the room that their tasks will take when all requested moves are complete. But the room that a task
- * leaves still counts as taken, since its replacement may have to start before the task stops.
+ * The nodes and their reserved resources as they will be when all requested moves are complete, for planning a
+ * rebalance. The resources that a task leaves still count as reserved, since its replacement may have to start before
+ * the task stops.
  */
 export class Picture {
   readonly nodes = new Map<string, NodeInfo>();
   readonly view: StoreView;
-  /** The tasks that take up room, by service. */
+  /** The tasks that occupy resources, by service id. */
   readonly #placed = new Map<string, Task[]>();
-  /** Tasks that are being replaced, or that were already asked to move. */
+  /** The ids of tasks that are being replaced, or already have a request to move. */
   readonly #leaving = new Set<string>();
-  /** The tasks that were counted on new nodes for moves, by the id of the original task. */
+  /** The placeholders that represent moved tasks on their new nodes, by the id of the original task. */
   readonly #standIns = new Map<string, Task>();
 
-  /** Shows the nodes and tasks as they are at the first step. */
+  /** Reads the nodes and tasks as they are when the generator starts. */
   static *of(view: StoreView): Steps<Picture> {
     const picture = new Picture(view);
     const tasks = [...view.tasks.values()];
@@ -38,15 +39,15 @@ export class Picture {
   }
 
   /**
-   * Returns the service's tasks that may be asked to move, by node. They run its present specification, on nodes that
-   * accept more tasks.
+   * Returns the service's tasks that may be moved, by node id. They run its current specification, on nodes that are
+   * ready and active.
    */
   movable(service: Service): Map<string, Task[]> {
-    if (isInPod(service, this.view)) return new Map(); // a move would interrupt the other services too
+    if (isInPod(service, this.view)) return new Map(); // a move would interrupt the pod's other services too
     const movable = (this.#placed.get(service.id) ?? []).filter((task) => {
       if (!isWanted(task) || !runsReady(task) || this.#leaving.has(task.id)) return false;
       if (!this.#isOpen(task.node_id) || isDirty(task, service, this.view)) return false;
-      return localVolumes(task.spec).length === 0; // otherwise their data would stay behind
+      return localVolumes(task.spec).length === 0; // a local volume's data would stay behind
     });
     const byNode = groupBy(movable, (task) => task.node_id);
     // The first slots of a stateful service are often its primaries, so they move last.
@@ -54,7 +55,10 @@ export class Picture {
     return byNode;
   }
 
-  /** Counts the task at `to` instead of `from`. This may differ from the task's node after an earlier move. */
+  /**
+   * Counts the task on the node `to` instead of `from`. After an earlier planned move, `from` may differ from the
+   * task's actual node.
+   */
   move(task: Task, from: string, to: string): void {
     const own = this.#info(task.node_id);
     if (from === own.id) own.replace(task, asLeaving(task));
@@ -96,7 +100,7 @@ export class Picture {
 
 const asLeaving = (task: Task): Task => ({ ...task, desired_state: 'shutdown' });
 
-/** Returns a task with the room that the replacement will take on the node. */
+/** Returns a placeholder with the resources that the task's replacement will reserve on the node. */
 function standIn(task: Task, nodeId: string): Task {
   return { ...task, node_id: nodeId, assigned_generic_resources: [] };
 }

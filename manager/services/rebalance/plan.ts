@@ -1,7 +1,7 @@
 /**
  * Decides which tasks of replicated services to move, so that each service is spread as the scheduler would place it
- * from the start, with as few moves as possible. A move is only useful between places that differ by two tasks or more.
- * So no more moves are planned for the result. Tasks that already move count at their new place.
+ * from scratch, with as few moves as possible. A task is only moved between nodes or label values that differ by two
+ * tasks or more, so the result is stable. Tasks that are already moving count on their new node.
  */
 import { assert } from '../../../lib/assert.js';
 import { type Steps } from '../../../lib/slices.js';
@@ -15,7 +15,7 @@ import { labelReaders } from '../scheduler/spread.js';
 import { nextMove } from './next-move.js';
 import { Picture } from './picture.js';
 
-/** Plans the moves of all `services`, in the given order. Each plan considers the ones before it. */
+/** Plans the moves of all `services`, in the given order. Each service's plan takes the earlier plans into account. */
 export function* planMoves(view: StoreView, services: readonly Service[]): Steps<TaskMove[]> {
   const picture = yield* Picture.of(view);
   const moves: TaskMove[][] = [];
@@ -24,8 +24,8 @@ export function* planMoves(view: StoreView, services: readonly Service[]): Steps
 }
 
 /**
- * Plans the moves of the first service that has any. It iterates over all tasks of the cluster only once, however many
- * services have none.
+ * Plans the moves of the first service that needs any. Iterates over all tasks of the cluster only once, however many
+ * services need none.
  */
 export function* firstMoves(view: StoreView, services: readonly Service[]): Steps<TaskMove[]> {
   const picture = yield* Picture.of(view);
@@ -41,7 +41,7 @@ function* movesOf(picture: Picture, service: Service): Steps<TaskMove[]> {
   const movable = picture.movable(service);
   const [first] = [...movable.values()].flat();
   if (!first) return [];
-  // The task may be older than the present placement, but its successor is placed according to the latter.
+  // The task may predate the current placement settings, but its successor is placed by the current ones.
   const sample = { ...first, spec: service.spec.task_template };
   const demands = Demands.of(sample, picture.view);
   const spread = {
@@ -51,7 +51,8 @@ function* movesOf(picture: Picture, service: Service): Steps<TaskMove[]> {
     takes: (node: NodeInfo) =>
       demands.fits(node) && !(needsAddresses(sample) && node.node.description?.paths?.reaches_nobody),
   };
-  // In a large cluster, most services have at most one task on each node. This spares them the ranking of all nodes.
+  // In a large cluster, most services have at most one task on each node. This shortcut avoids ranking all nodes for
+  // them.
   const isCrowded = (id: string): boolean => (picture.nodes.get(id)?.activeOf(service.id) ?? 0) > 1;
   if (spread.readers.length === 0 && ![...movable.keys()].some(isCrowded)) return [];
   const nodes = [...picture.nodes.values()];

@@ -20,9 +20,9 @@ interface Options {
 }
 
 /**
- * Control.Rebalance: asks tasks to move (`Task.relocation`), or only returns the plan. The orchestrator moves a few at
- * a time, in the order of each service's updates. If a task no longer fits its new node when its turn comes, it stays.
- * Throws NOT_FOUND, AMBIGUOUS and NOT_REPLICATED for the references in `request.services`.
+ * Serves Control.Rebalance: requests tasks to move (`Task.relocation`), or only returns the plan. The orchestrator
+ * moves a few at a time, in each service's update order. A task that no longer fits its new node when its turn comes
+ * stays where it is. Throws NOT_FOUND, AMBIGUOUS and NOT_REPLICATED for the references in `request.services`.
  */
 export async function rebalance(options: Options, request: RebalanceRequest): Promise<RebalanceResponse> {
   const { view } = options.store;
@@ -40,7 +40,7 @@ function predictMoveDowntimes(view: StoreView, moves: readonly TaskMove[]): Serv
   return completeDowntimes(view, downtimes);
 }
 
-/** Returns the moves that it has written. It leaves out tasks that have begun to stop or to move since the plan. */
+/** Returns the moves that were stored. Skips tasks that have begun to stop or to move since the plan was made. */
 export async function askToMove<Move extends Pick<TaskMove, 'task_id' | 'to_node_id'>>(
   { store, clock }: Options,
   moves: readonly Move[],

@@ -1,4 +1,8 @@
-/** What a planned reboot waits for. Pure. */
+/**
+ * Computes the state of a planned reboot (`swarm node reboot`), and what it waits for. The states are `preparing` (work
+ * is moved off the node), `prepared` (the host may reboot) and `booted` (the node is back, and its services are
+ * recovering). Each blocker is a text for the user. Pure.
+ */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { counted } from '../../../lib/format.js';
 import { limits } from '../../../lib/limits.js';
@@ -25,7 +29,7 @@ import { hasOtherPlace, onlyOn } from './services.js';
 
 export type Progress = Pick<Reboot, 'state' | 'waits_for'>;
 
-/** With the state `booted` and nothing to wait for, the reboot is over. */
+/** The reboot is complete when the state is `booted` and `waits_for` is empty. */
 export function progressOf(view: StoreView, node: Node, reboot: Reboot, now: Millis): Progress {
   if (node.description?.boot_id !== reboot.boot_id)
     return { state: 'booted', waits_for: waitAfter(view, node, reboot) ?? '' };
@@ -41,7 +45,7 @@ export function progressOf(view: StoreView, node: Node, reboot: Reboot, now: Mil
 const namesOf = (tasks: readonly Task[]): string =>
   someOf([...new Set(tasks.map(({ service_name }) => service_name))].sort());
 
-/** Decides whether the members of clustered stores on the node may stop with it. */
+/** Decides whether the node's members of quorum groups (clustered stores such as etcd) may stop with the node. */
 export const decideNodeStop = (view: StoreView, node: Node, now: Millis): StopDecision =>
   decideStop({ view, now }, [...view.tasks.byNode(node.id)]);
 
@@ -50,12 +54,12 @@ function waitForMembers(view: StoreView, node: Node, now: Millis): string | unde
   return awaited && `it needs ${explainMemberWait(awaited, FORCE_REBOOT)}`;
 }
 
-/** Returns why the host must stay up. */
+/** Returns the tasks, jobs or volume operations for which the host must stay up. */
 function waitBefore(view: StoreView, node: Node): string | undefined {
   const tasks = [...view.tasks.byNode(node.id)].filter((task) => isAlive(task, view));
   const leaving = tasks.filter((task) => task.relocation !== null || !isWanted(task));
   if (leaving.length > 0) return `tasks of ${namesOf(leaving)} move to other nodes`;
-  // The plan has promised that these keep serving.
+  // The reboot's preview has promised that these services keep serving.
   const stuck = onlyOn(view, node).find((only) => only.tasks.some((task) => hasOtherPlace(view, task)));
   if (stuck) return `${stuck.service.spec.name} runs only there, and its task has not started on another node`;
   const working = tasks.filter((task) => task.job_iteration !== null || task.run);
@@ -68,7 +72,10 @@ function waitBefore(view: StoreView, node: Node): string | undefined {
     .find(Boolean);
 }
 
-/** Returns the running databases with a primary or a standby on the node, or a copy that a switchover may have left. */
+/**
+ * Returns the volumes of running databases that have their primary or standby on the node, or a copy that a switchover
+ * may have left there.
+ */
 const databasesOn = (view: StoreView, { id }: Node): Volume[] =>
   [...view.volumes.values()].filter(
     (volume) =>
@@ -81,7 +88,7 @@ function waitForDatabase(volume: Volume, { id }: Node): string | undefined {
   const { node_id, standby } = volume;
   if (![node_id, standby?.node_id].includes(id)) return undefined;
   if (isInSync(volume)) return aboutDatabase(volume, 'still needs the node for its commits');
-  // A complete clone catches up after the boot, but an unfinished one would begin again.
+  // A standby with a complete clone catches up after the boot, but an unfinished clone would start over.
   const isCloning = standby?.last_clone?.id !== standby?.id && standby?.trouble === 'none';
   return awaitsSync(volume) && (id === node_id || isCloning) ? aboutDatabase(volume, UNPROTECTED) : undefined;
 }
@@ -90,7 +97,10 @@ const UNPROTECTED = 'has no standby in sync yet';
 const aboutDatabase = ({ name, standby }: Volume, what: string): string =>
   `the database in volume ${name} ${what}${standby && standby.trouble !== 'none' ? `: ${standby.waits_for}` : ''}`;
 
-/** While the host is up, a service that fails on other nodes can return to it. */
+/**
+ * Waits until moved services run stably elsewhere. While the host is still up, a service that fails on other nodes can
+ * return to it.
+ */
 function waitForReplacements(view: StoreView, node: Node, { services }: Reboot, now: Millis): string | undefined {
   const works = ({ node_id, running_since }: Task): boolean =>
     node_id === node.id || waitsUntil(parseTime(running_since), limits.move_trial_ms, now) <= now;
@@ -102,7 +112,7 @@ function waitForReplacements(view: StoreView, node: Node, { services }: Reboot, 
   return unproven && `${unproven.spec.name} has yet to run well on another node`;
 }
 
-/** Returns what is not yet as it was before the reboot. */
+/** Returns what has not yet recovered to its state before the reboot. */
 function waitAfter(view: StoreView, node: Node, { services, had_proxy }: Reboot): string | undefined {
   if (node.status.state !== 'ready') return `the node is ${node.status.state}`;
   if (node.manager_status?.reachability === 'unreachable') return 'the other managers do not reach its manager';

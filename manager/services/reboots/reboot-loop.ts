@@ -1,10 +1,11 @@
 /**
- * The loop that leads a planned reboot through its states.
+ * The leader's loop that takes a planned reboot (`swarm node reboot`) through its states: `preparing`, `prepared` and
+ * `booted`.
  *
  * - Owns: `Node.reboot`, once a user has set it.
- * - Watches: nodes that have one. It looks at those twice a second, since nearly any object may be waited for.
- * - Writes: that field, and `relocation` of tasks.
- * - Never: reboots a host, changes a node's specification, or stops a task that has no other place.
+ * - Watches: nodes with a planned reboot. It polls them twice a second, since a reboot may wait for almost any object.
+ * - Writes: `Node.reboot`, and `relocation` of tasks.
+ * - Never: reboots a host, changes a node's specification, or stops a task that can run nowhere else.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { inSlices } from '../../../lib/slices.js';
@@ -20,12 +21,14 @@ import { withReboot } from './requests.js';
 import { hasOtherPlace } from './services.js';
 
 const LOOK_AGAIN: Millis = 500;
-/** Right after a boot, the statuses of tasks may still be those from before it. */
+/**
+ * The node must look recovered for this long, since right after a boot the tasks' statuses may still be from before it.
+ */
 const STEADY: Millis = 3_000;
-/** How long a task stays after a move that has failed, before it is asked again. */
+/** How long to wait after a failed move before the task is asked to move again. */
 const ASK_AGAIN: Millis = 30_000;
 
-/** Its keys are ids of nodes. */
+/** The loop's keys are node ids. */
 export class RebootLoop extends KeyedLoop {
   readonly name = 'reboots';
   /** When each task was last asked to move, in monotonic time. */
@@ -61,13 +64,13 @@ export class RebootLoop extends KeyedLoop {
       await this.#replace(node, { ...reboot, state, waits_for });
   }
 
-  /** A node that has changed meanwhile is left to the next look. */
+  /** Writes nothing if the node has changed meanwhile. The next poll handles that. */
   #replace(node: Node, reboot: Reboot | null): Promise<void> {
     const { store, clock } = this.options;
     return store.update((view) => {
       if (view.nodes.get(node.id)?.version.index !== node.version.index) return [];
       if (reboot?.state !== 'prepared') return [withReboot(node, reboot)];
-      // Another loop may just have stopped a member elsewhere.
+      // Check again with locks, since another loop may just have stopped a member of a quorum group on another node.
       const decision = decideNodeStop(view, node, clock.now());
       return decision.awaited ? [] : [withReboot(node, reboot), ...writeLocks(decision)];
     });
@@ -79,7 +82,7 @@ export class RebootLoop extends KeyedLoop {
     const tasks = [...store.view.tasks.byNode(nodeId)];
     const isNew = (id: string): boolean => now - (this.#asked.get(id) ?? -Infinity) >= ASK_AGAIN;
     const due = tasks.filter((task) => !task.relocation && isNew(task.id) && task.status.state === 'running');
-    // A task that is back after crashes elsewhere stays. Each further try would interrupt its service again.
+    // A task that has returned after crashing elsewhere stays. Each further attempt would interrupt its service again.
     const isFirstLook = this.#asked.size === 0;
     const moves = due
       .filter(
@@ -97,7 +100,10 @@ export class RebootLoop extends KeyedLoop {
     return isFresh ? { state: 'booted', waits_for: 'its tasks have just started' } : progress;
   }
 
-  /** Otherwise the last node of a round would stay empty, and with two nodes, one would have all tasks. */
+  /**
+   * Without a rebalance, the last node in a round of reboots would stay empty. With two nodes, one would have all
+   * tasks.
+   */
   async #spreadAgain(reboot: Reboot): Promise<void> {
     const { store, clock } = this.options;
     const services = Object.keys(reboot.services).flatMap((id) => store.view.services.get(id) ?? []);

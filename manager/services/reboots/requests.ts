@@ -1,4 +1,7 @@
-/** Serves Control.PlanReboot. */
+/**
+ * Serves Control.PlanReboot, which previews, begins or cancels the planned reboot of a node. The leader's loop then
+ * prepares the node.
+ */
 import { nanosToMillis, rfc3339, type Clock, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -74,7 +77,8 @@ function beginning(view: StoreView, node: Node, end: Millis, force: boolean): St
     had_proxy: proxy?.state === 'serving',
     ...(force && { force }),
   };
-  // Of two requests for different nodes, the second then fails its version check, and decides again.
+  // Also write the cluster object, as a lock: of two concurrent requests for different nodes, the second fails its
+  // version check and is decided again.
   const cluster = view.cluster();
   return [
     withReboot(node, reboot),

@@ -1,4 +1,4 @@
-/** What the reboot of a node means for the services that have tasks there. Pure. */
+/** Determines how the reboot of a node affects the services that have tasks there. Pure. */
 import { capital } from '../../../lib/human.js';
 import { someOf } from '../../../lib/some-of.js';
 import { isKept } from '../../../model/dns/names.js';
@@ -19,20 +19,20 @@ import { movesInTurn } from '../../rules/tasks/task.js';
 import type { StoreView } from '../../store/types.js';
 import { byName } from '../rebalance/rebalance.js';
 
-/** Returns the services with a task that serves on the node, without jobs. */
+/** Returns the services that have a serving task on the node, except jobs. */
 export function servedBy(view: StoreView, node: Node): Service[] {
   const tasks = [...view.tasks.byNode(node.id)].filter((task) => isServing(task, view));
   const services = new Set(tasks.flatMap(({ service_id }) => view.services.get(service_id) ?? []));
   return byName([...services].filter(({ spec }) => !isJob(spec)));
 }
 
-/** Whether the task leaves its node before a reboot, if another one takes it. */
+/** Whether the task is moved before a reboot, provided that another node can take it. */
 function isMovable(view: StoreView, task: Task): boolean {
   const service = view.services.get(task.service_id);
   return service !== undefined && movesInTurn(task, service) && !task.run && localVolumes(task.spec).length === 0;
 }
 
-/** Returns the services that nothing serves but the node, each with its tasks. */
+/** Returns the services whose serving tasks are all on the node, each with these tasks. */
 export function onlyOn(view: StoreView, node: Node): { service: Service; tasks: Task[] }[] {
   return servedBy(view, node)
     .map((service) => ({ service, tasks: servingTasks(view, service) }))
@@ -67,11 +67,11 @@ export function predictRebootDowntimes(view: StoreView, node: Node, isForced: bo
   return completeDowntimes(view, downtimes);
 }
 
-/** Returns sentences about the databases whose primary or standby is on the node. */
+/** Returns warnings about the databases whose primary or standby is on the node. */
 export function describeStandbyEffects(view: StoreView, node: Node): string[] {
   return onlyOn(view, node).flatMap(({ service, tasks }) => {
     const { name, labels } = service.spec;
-    if (isReceiver(labels)) return []; // the leader gives it another node
+    if (isReceiver(labels)) return []; // the leader moves a WAL receiver to another node
     if (isStandby(labels))
       return `The database in volume ${labels[STANDBY_LABEL]} has no standby while ${nodeName(node)} reboots.`;
     const [paired] = tasks.flatMap((task) => findPairedVolume(view, task) ?? []);
@@ -83,7 +83,7 @@ export function describeStandbyEffects(view: StoreView, node: Node): string[] {
   });
 }
 
-/** Returns a sentence if DNS may keep sending visitors to the node. It is the same for all nodes. */
+/** Returns warnings if DNS may keep sending clients to the rebooting node. The text is the same for all nodes. */
 export function strandedVisitors(view: StoreView, node: Node): string[] {
   if (node.description?.proxy?.state !== 'serving') return [];
   const hosts = new Set(

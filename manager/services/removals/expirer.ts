@@ -1,10 +1,11 @@
 /**
- * Deletes what is kept of removed stacks when its time is over. Its keys are names of stacks.
+ * A removed stack's revisions and objects are kept for a while, so that a rollback can undo the removal. This loop
+ * deletes them when that time has expired. Its keys are stack names.
  *
  * - Owns: `hours_left` of removals.
  * - Watches: revisions of stacks, and removed objects.
- * - Writes: the count of hours; deletions of removed objects, and of the revisions up to a removal.
- * - Never: reads the time of day. A new leader begins the present hour again, which only delays a deletion.
+ * - Writes: the countdown of hours; deletions of removed objects, and of the revisions up to a removal.
+ * - Never: reads the wall clock. A new leader restarts the current hour, which only delays a deletion.
  */
 import { HOUR, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -20,7 +21,7 @@ import { write } from '../deploys/revision.js';
 
 export class RemovalExpirer extends KeyedLoop {
   readonly name = 'removal-expirer';
-  /** By stack: when this leader first saw each version of an object, in monotonic time. */
+  /** For each stack, when this leader first saw each version of an object, in monotonic time. */
   readonly #seen = new Map<string, ReadonlyMap<string, Millis>>();
 
   protected async reconcile(stack: string): Promise<void> {
@@ -51,7 +52,7 @@ export class RemovalExpirer extends KeyedLoop {
   };
 }
 
-/** Whether the object has been unchanged for this long. */
+/** Whether the object has been unchanged for `ms`. */
 type HasLasted = (object: RemovedObject | StackRevision, ms: Millis) => boolean;
 
 function expiredObjects(view: StoreView, stack: string, hasLasted: HasLasted): StoreChange[] {

@@ -1,4 +1,7 @@
-/** Serves the users' requests about removed stacks. */
+/**
+ * Serves the users' requests about removed stacks, whose revisions and objects are kept for a while: recovering their
+ * objects for a rollback, and purging them.
+ */
 import type { Clock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { newId } from '../../../lib/id.js';
@@ -29,8 +32,9 @@ interface Options {
 }
 
 /**
- * Creates the removed objects that a revision needs, and writes their new ids into the stack's history. It changes no
- * object that has one of their names by now, and can be repeated. Throws NETWORK_GOING, and the refusals of the objects.
+ * Recreates the removed networks, secrets and configs that a revision needs, and writes their new ids into the stack's
+ * history. Never changes an object that has taken one of their names, and is idempotent. Throws NETWORK_GOING, and the
+ * validation errors of the objects.
  */
 export async function recoverObjects(
   { store, clock, random }: Options,
@@ -69,7 +73,10 @@ export async function recoverObjects(
   return { successors: Object.fromEntries(successors) };
 }
 
-/** Returns `PurgeStackResponse.held_volumes`. */
+/**
+ * Returns `PurgeStackResponse.held_volumes`: the volumes that a rollback of another removed stack would need, each with
+ * that stack's name.
+ */
 export function heldVolumes(view: StoreView, purged: string): Record<string, string> {
   return Object.fromEntries(
     listUndoableRemovals(view.stackRevisions)
@@ -96,7 +103,7 @@ export async function purgeStack(
   });
 }
 
-/** Uses as many transactions as it takes. `rest` returns the changes that are still missing. */
+/** Commits changes in as many transactions as necessary, until none remain. */
 async function writeAll(store: Store, rest: (view: StoreView) => StoreChange[]): Promise<void> {
   for (let left = Infinity; left > 0;)
     await store.update((view) => {

@@ -24,12 +24,12 @@ import { isListed, type PayloadKind } from '../../store/references.js';
 import { fitTransaction } from '../../store/transaction.js';
 import type { Store, StoreChange, StoreView } from '../../store/types.js';
 
-/** The differences between secrets and configs. */
+/** What differs between secrets and configs, the two kinds of payload. */
 interface Payload<T extends Secret | Config> {
   kind: PayloadKind;
   make: (input: { id?: string; spec: T['spec'] | null }) => T;
   resolve: (view: StoreView, ref: string) => T;
-  /** Returns the object as a request for this one object may see it. */
+  /** Returns the object as the response to a request for this single object may show it. */
   shown: (object: T) => T;
 }
 
@@ -41,7 +41,7 @@ interface Options {
   random: Random;
 }
 
-/** No answer contains the data of a secret. The managers send it only to nodes whose tasks use it. */
+/** No response contains the data of a secret. The managers send it only to nodes whose tasks use it. */
 export const secretApi = (options: Options): PayloadApi<Secret> => new PayloadApi(options, SECRET);
 export const configApi = (options: Options): PayloadApi<Config> => new PayloadApi(options, CONFIG);
 
@@ -102,8 +102,8 @@ class PayloadApi<T extends Secret | Config> {
   }
 
   /**
-   * Throws IN_USE. With `when_unused`, an update may still return to the object, and tasks may have it. Then
-   * PayloadRemover deletes it after them.
+   * Throws IN_USE. With `when_unused`, an object that only tasks or a possible rollback still need just loses its name,
+   * and PayloadRemover deletes it later.
    */
   async remove({ ref, when_unused }: RemoveSecretRequest): Promise<void> {
     const { kind } = this.#payload;
@@ -111,7 +111,8 @@ class PayloadApi<T extends Secret | Config> {
     await this.#store.update((view) => {
       const stored = this.#payload.resolve(view, id);
       const kept = keeping(view, { [kind]: stored });
-      // A very large config that another stack's tasks still have does not fit twice, and is then not kept.
+      // The tombstone lets a rollback undo the removal of a stack. It is dropped if it does not fit into the
+      // transaction, as for a very large config that another stack's tasks still use.
       if (when_unused && isLeftOver(view, kind, id))
         return fitTransaction([this.#change('update', { ...stored, spec: { ...stored.spec, name: '' } }), ...kept]);
       checkUnused(view, kind, stored);
@@ -119,7 +120,7 @@ class PayloadApi<T extends Secret | Config> {
     });
   }
 
-  /** Whether the object has this data. So a repeated stack deployment can detect a changed file. */
+  /** Whether the object has exactly this data. This lets a repeated deploy detect a changed file. */
   match({ ref, data }: MatchSecretRequest): boolean {
     return sameData(this.#stored(ref).spec.data, data);
   }

@@ -31,11 +31,11 @@ import type { StoreView } from '../../store/types.js';
 import { preview } from '../scheduler/preview.js';
 
 /**
- * Predicts the effect of the specifications. It refuses them as applying them would. But secrets, configs and networks
- * may be missing, since they may be created together with the services.
+ * Predicts the effect of service specifications, and rejects them if applying them would fail. However, secrets,
+ * configs and networks may be missing, since they may be created together with the services.
  */
 export function* previewOf(view: StoreView, request: PreviewRequest, now: Millis): Steps<PreviewResponse> {
-  // A deployment waits until the others have disappeared.
+  // Networks that are being deleted cause no conflict, since a deploy waits until they are gone.
   const networks = [...view.networks.values()].filter(({ pending_delete: isGoing }) => !isGoing);
   for (const spec of request.networks) {
     const network = makeNetwork({ spec });
@@ -112,7 +112,10 @@ function* checkRouteClaims(
   );
 }
 
-/** Returns how many addresses would be missing. `previews`: those of `specs`, then those of removed services. */
+/**
+ * Returns how many addresses the ingress network would lack. `previews` has one entry for each of `specs`, and then
+ * those of removed services.
+ */
 function* ingressShortage(
   view: StoreView,
   specs: readonly ServiceSpec[],

@@ -1,4 +1,4 @@
-/** Checks a user's promotion of canaries, and returns its write. Pure. */
+/** Validates a user's request to promote a service's canaries, and returns its write. Pure. */
 import { swarmError } from '../../../lib/errors.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { isSameTask } from '../../../model/revision/version.js';
@@ -22,6 +22,7 @@ export function promotion({ view, now }: Moment, asked: Promotion): StoreChange 
   return { action: 'update', kind: 'service', object: promoted(service, now) };
 }
 
+/** Throws unless the canaries run the version that the user means to promote. */
 function checkMeant(view: StoreView, service: Service, { version = 0, revision, stack_revision }: Promotion): void {
   const { id, spec } = service;
   const check = (meant: string, kept: ServiceSpec | undefined): void => {
@@ -38,7 +39,7 @@ function checkMeant(view: StoreView, service: Service, { version = 0, revision, 
   } else assertServiceVersion(service, version);
 }
 
-/** Whether the canaries serve. A service without tasks has no users to lose. */
+/** Whether the canaries are serving. A service without tasks has no traffic to lose, so it may always be promoted. */
 function canTakeOver(view: StoreView, service: Service): boolean {
   const wanted = [...view.tasks.byService(service.id)].filter(isWanted);
   if (wanted.length === 0) return true;

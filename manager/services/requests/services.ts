@@ -30,8 +30,8 @@ import { serviceRemoval } from '../deploys/removal.js';
 import { promotion } from './promotion.js';
 
 /**
- * Serves the users' requests for services. It only writes specs, and the loops do the rest. No answer shows
- * credentials.
+ * Serves the users' requests for services. It only writes specs, and the leader's loops do the rest. No response
+ * contains credentials.
  */
 export class ServiceApi {
   readonly #store: Store;
@@ -63,8 +63,8 @@ export class ServiceApi {
   }
 
   /**
-   * Replaces the whole specification, which is based on `request.version`. If it equals the stored one, nothing
-   * changes, so that a stack file can be deployed repeatedly. But a paused update continues.
+   * Replaces the whole specification, which must be based on `request.version`. If it equals the stored one, nothing
+   * changes, so that a stack file can be deployed repeatedly. But a paused update is resumed.
    */
   async update(request: UpdateServiceRequest, author = ''): Promise<Service> {
     const asked = request.rollback || request.ignore_quorum ? undefined : readSpec(request.spec);
@@ -89,7 +89,7 @@ export class ServiceApi {
     await this.#store.update((view) => promotions.map((asked) => promotion({ view, now: this.#clock.now() }, asked)));
   }
 
-  /** Returns the oldest first. Throws FEATURE_UNAVAILABLE. */
+  /** Returns the service's revisions, oldest first. Throws FEATURE_UNAVAILABLE. */
   revisions(ref: string): ServiceRevision[] {
     const { view } = this.#store;
     const { id } = resolveService(view, ref);
@@ -115,7 +115,10 @@ export class ServiceApi {
   }
 }
 
-/** The consent ends with this update, and the service stays a member for drains, reboots and restores. */
+/**
+ * Lets the update in progress stop members of a quorum group even while others are unavailable. This ends with that
+ * update, and does not apply to drains, reboots and restores.
+ */
 function forceUpdate(stored: Service): StoreChange {
   const { spec, update_status: status } = stored;
   if (!status || !isUpdating(stored))
@@ -133,7 +136,7 @@ function withSitesChecked({ view, now }: Moment, changes: StoreChange[]): StoreC
 }
 
 /**
- * Records that an update changed nothing. It writes this only once, so that the same file can be deployed repeatedly.
+ * Records that an update changed nothing. This is written only once, so that the same file can be deployed repeatedly.
  */
 function reapplied(stored: Service, { note_reapplied }: UpdateServiceRequest): StoreChange[] {
   if (!note_reapplied || stored.reapplied) return [];

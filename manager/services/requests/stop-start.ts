@@ -31,8 +31,9 @@ export async function setStopped(
 }
 
 /**
- * If a service with canaries was changed while it was stopped, its start is an update. Other versions are only watched
- * by `awaitsTrial`: a paused update would start the old one unasked, perhaps on data that the new one has upgraded.
+ * If a service with canaries was changed while it was stopped, its start begins a canary update. Other changed services
+ * are only monitored (`awaitsTrial`), without an update: a paused update would start the old version unasked, perhaps
+ * on data that the new version has upgraded.
  */
 function started(moment: Moment, stored: Service): Service {
   const service = { ...stored, stopped: false };

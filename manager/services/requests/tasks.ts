@@ -13,7 +13,7 @@ import { endedByItself, isDirty, newTask } from '../../rules/tasks/task.js';
 import type { Store, StoreView } from '../../store/types.js';
 
 /**
- * Filters tasks that match their service's present specification. The docker command uses this to wait after each
+ * The filter for tasks that match their service's current specification. The docker command uses it to wait after each
  * change of a service.
  */
 const UP_TO_DATE = '_up-to-date';
@@ -30,7 +30,7 @@ export class TaskApi {
     return shownTask(this.stored(ref));
   }
 
-  /** Includes the parts that no answer shows. */
+  /** Includes the fields that no response may show. */
   stored(ref: string): Task {
     return resolveTask(this.#store.view, ref);
   }
@@ -45,15 +45,12 @@ export class TaskApi {
     if (first) return first;
     const why = whyWithoutTasks(service);
     if (why !== undefined) throw swarmError('NO_TASKS', { name: service.spec.name, why });
-    // The service has no tasks because no node meets its constraints. Explaining an imaginary task shows why.
+    // The service has no tasks because no node meets its constraints. Explaining a hypothetical task shows why.
     const task = newTask({ view, newId: () => '', now }, service, {}, { desired_state: 'running' });
     return { ...task, status: { ...task.status, state: 'pending', message: '', reason_code: '' } };
   }
 
-  /**
-   * The filters `service` and `node` accept an id, a name or the beginning of an id. Throws if the object does not
-   * exist.
-   */
+  /** The filters `service` and `node` accept an id, a name or an id prefix. Throws if the object does not exist. */
   list(request: ListRequest): Iterable<Task> {
     const { view } = this.#store;
     const { [UP_TO_DATE]: upToDate, ...filters } = request.filters;
@@ -70,7 +67,7 @@ export class TaskApi {
   }
 }
 
-/** Undefined: no node meets the service's constraints. */
+/** Returns undefined if the only explanation is that no node meets the service's constraints. */
 function whyWithoutTasks({ spec, stopped, schedule_status: status }: Service): string | undefined {
   if (stopped) return 'it is stopped';
   if (status && spec.schedule === status.schedule) return `it ${outlookOf(status)}`;
@@ -90,14 +87,20 @@ function presentTasks(tasks: Iterable<Task>): Iterable<Task> {
   return newest.values();
 }
 
-/** Ranks tasks: wanted ones that do not run, then those that ended without a successor, then running ones. */
+/**
+ * Higher is more urgent: first tasks that should run but do not, then tasks that exited without a successor, then
+ * running tasks.
+ */
 function urgency(task: Task): number {
   const { state } = task.status;
   if (isWanted(task)) return state === 'running' ? 1 : 3;
   return endedByItself(task) && (task.job_iteration === null || state !== 'complete') ? 2 : 0;
 }
 
-/** Canaries and unconfirmed tasks do not count, or the docker command would report success while old tasks serve. */
+/**
+ * Canaries, and tasks whose engine has not confirmed their health, do not count. Otherwise the docker command would
+ * report success while old tasks still serve.
+ */
 function isUpToDate(task: Task, view: StoreView): boolean {
   const service = view.services.get(task.service_id);
   const isUnconfirmed = task.status.unconfirmed && task.status.state === 'running';

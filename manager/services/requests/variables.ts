@@ -1,4 +1,7 @@
-/** Serves the users' requests for the stored variables of stacks. No answer has a sealed value. */
+/**
+ * Serves the users' requests for stored variables: values that the cluster keeps for a stack. No response contains a
+ * sealed value, which only tasks get.
+ */
 import { naturalOrder } from '../../../lib/human.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
@@ -58,7 +61,8 @@ export async function setVariables(
   for (const set of batches) {
     await store.update((view) => {
       const next = applySettings(view, { ...request, set }, { random, author });
-      // Deploys read the env file until all of its variables are stored.
+      // The env file is marked as imported only with the last batch, so deploys keep reading it until all its variables
+      // are stored.
       const { importedFiles } = set === batches.at(-1) ? next : storedVariablesOf(view, stack);
       return storeVariables(view, stack, { ...next, importedFiles });
     });
@@ -76,7 +80,7 @@ function checked({ stack, set, remove, imported_file, dry_run }: SetStackVariabl
   };
 }
 
-/** Each batch fits into a transaction. There is at least one. */
+/** Each batch fits into one transaction. There is always at least one batch. */
 function inBatches(settings: readonly VariableSetting[]): VariableSetting[][] {
   const largest = Math.max(
     1,

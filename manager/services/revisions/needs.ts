@@ -1,4 +1,4 @@
-/** Collects what the kept revisions refer to, so that clean-ups can spare it. Pure. */
+/** Collects the secrets, configs and images that retained revisions refer to, so that cleanups can spare them. Pure. */
 import { groupBy } from '../../../lib/group-by.js';
 import type { RevisionNeeds } from '../../../proto/gen/swarm/v1/RevisionNeeds.js';
 import { referencedIds } from '../../store/references.js';

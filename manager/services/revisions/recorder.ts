@@ -1,10 +1,12 @@
 /**
- * Keeps the history of each service.
+ * Maintains the revision history of each service. A revision's outcome says whether its version has run stably
+ * (`well`), has `failed`, or is `untried`.
  *
- * - Owns: the outcome and the login of a service's present revision; which revisions of services are kept.
- * - Watches: services, their revisions, the states of tasks whose version has not run well yet, the feature level.
+ * - Owns: the outcome and the registry login of a service's current revision; which revisions of services are kept.
+ * - Watches: services, their revisions, the states of tasks whose version is not `well` yet, the feature level.
  * - Writes: the first revision of a service that has none, outcomes, logins, removals.
- * - Never: changes a service, or makes the revision of a new version (its writer does, by `withRevision`).
+ * - Never: changes a service, or creates the revision of a new version (the version's writer does, through
+ *   `withRevision`).
  */
 import type { Millis } from '../../../lib/clock.js';
 import { withLoginOf } from '../../../model/revision/version.js';
@@ -20,7 +22,7 @@ import type { Watches } from '../../store/watches.js';
 
 export class RevisionRecorder extends KeyedLoop {
   readonly name = 'revision-recorder';
-  /** Each decision goes through all tasks of its service, and nothing waits for it. */
+  /** A long debounce: each reconciliation goes through all tasks of its service, and nothing waits for it. */
   protected override readonly debounce = 1_000;
   protected override readonly concurrency = CONCURRENT_KEYS;
 
@@ -75,7 +77,10 @@ function decide(moment: Moment, serviceId: string): { changes: StoreChange[]; ag
   return { changes: judged ? [...changes, judged] : changes, again };
 }
 
-/** The history knows the last login for each registry, also after the service has moved to another one. */
+/**
+ * Returns the revision with the service's current registry login, or undefined if that is unchanged. So the history
+ * keeps the last login for each registry, even after the service has moved to another one.
+ */
 function withNewLogin(revision: ServiceRevision, { spec }: Service): ServiceRevision | undefined {
   const { task_template: known } = revision.spec;
   const task_template = withLoginOf(spec.task_template, known);

@@ -1,4 +1,6 @@
-/** Where the data of a service is, and who else may write to it. Pure. */
+/**
+ * For a one-off run (`swarm run`), finds the node with its service's data, and who else may write to that data. Pure.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { isJob } from '../../../model/service/job-runs.js';
 import { localVolumes } from '../../../model/service/local-volumes.js';
@@ -15,7 +17,7 @@ import { shownNode } from '../../rules/volumes/find.js';
 import { awaitsCertainty } from '../../rules/volumes/waits.js';
 import type { StoreView } from '../../store/types.js';
 
-/** Whether the mount outlasts its container. */
+/** Whether the mount's data outlives the container. */
 export const isLasting = ({ type, source }: Mount): boolean => type !== 'tmpfs' && source !== '';
 
 export type Home = Pick<Task, 'slot' | 'node_id' | 'expected_volumes' | 'volume_marks'>;
@@ -23,8 +25,9 @@ export type Home = Pick<Task, 'slot' | 'node_id' | 'expected_volumes' | 'volume_
 export const ANYWHERE: Home = { slot: 1, node_id: '', expected_volumes: [], volume_marks: {} };
 
 /**
- * Returns where a run finds the service's data: with the true copies of its volumes, or else where one of its tasks has
- * been. Throws RUN_WITHOUT_DATA if the run would get an empty volume, or one that is in doubt.
+ * Returns where a run finds the service's data: on the node with the true (authoritative) copies of its volumes, or
+ * else where one of its tasks has run. Throws RUN_WITHOUT_DATA if the run would get an empty volume, or one whose state
+ * is uncertain.
  */
 export function homeOf({ service, task }: Origin, view: StoreView): Home {
   const { name, task_template: template } = service.spec;
@@ -61,7 +64,10 @@ function isOpen(nodeId: string, view: StoreView): boolean {
   return node?.status.state === 'ready' && node.spec.availability === 'active';
 }
 
-/** Returns the last task with a container in the lowest slot whose node is open. `tasks`: the oldest first. */
+/**
+ * Of each slot's last task with a container, returns the one in the lowest slot, preferring nodes that are ready and
+ * active. `tasks` must be sorted oldest first.
+ */
 function bestOf(tasks: readonly Task[], view: StoreView): Task | undefined {
   const placed = tasks.filter(({ status, prepared_ahead }) => status.container_status?.container_id && !prepared_ahead);
   const last = new Map(placed.map((task) => [taskName(task), task]));

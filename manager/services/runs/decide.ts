@@ -1,4 +1,4 @@
-/** Decides what the task of a run needs next. Pure. */
+/** Decides the next state of the task of a one-off run (`swarm run`). Pure. */
 import { hasAddresses } from '../../../model/network/needs.js';
 import { sourceOf } from '../../../model/task/run.js';
 import { isTerminal, isWanted } from '../../../model/task/state.js';
@@ -10,19 +10,22 @@ import { staysDuringHold } from '../../rules/volumes/needs.js';
 import { leftCopy, stoppedForHold } from '../../rules/volumes/waits.js';
 import type { StoreView } from '../../store/types.js';
 
-/** Returns the changed task, or undefined if it stays as it is. `isAbandoned`: its command has been silent for too long. */
+/**
+ * Returns the changed task, or undefined if nothing changes. `isAbandoned` means that the user's command has not
+ * renewed the run's lease in time.
+ */
 export function nextOfRun(task: Task, view: StoreView, isAbandoned: boolean): Task | undefined {
   if (task.desired_state === 'remove') return undefined;
   if (isAbandoned) return ended(task, 'remove', 'its command has vanished');
   if (!isWanted(task) || isTerminal(task.status.state)) return undefined;
   const reason = whyOver(task, view);
-  // It stays stored until its command has read the reason.
+  // The task stays stored until the user's command has read the reason.
   if (reason !== undefined) return ended(task, 'shutdown', reason);
   if (task.status.state !== 'new' || !hasAddresses(task)) return undefined;
   return { ...task, status: { ...task.status, state: 'pending', message: PENDING_MESSAGE, reason_code: '', err: '' } };
 }
 
-/** The first reason stays, and a task that has ended by itself needs none. */
+/** Sets the desired state and the reason. An earlier reason is kept, and a task that has already exited gets none. */
 export function ended(task: Task, desired_state: 'shutdown' | 'remove', reason: string): Task {
   const isStopped = isWanted(task) && !isTerminal(task.status.state);
   return { ...task, desired_state, run: task.run && isStopped ? { ...task.run, end_reason: reason } : task.run };
@@ -40,7 +43,8 @@ function whyOver(task: Task, view: StoreView): string | undefined {
     const volume = records.find(({ node_id }) => node_id === node.id);
     if (!volume && Object.hasOwn(task.volume_marks, name)) return leftCopy({ name }).err;
     if (!volume?.hold || staysDuringHold(task, volume)) continue;
-    // While no service waits for the volume, a backup can wait for the run, as it does for a job.
+    // A hold stops the tasks of a volume. But while no service waits for the volume, a backup can wait for the run, as
+    // it does for a job.
     if (!admits(view, volume, 'run') || !task.run?.exclusive) return stoppedForHold(volume).err;
   }
   return undefined;

@@ -1,9 +1,10 @@
 /**
- * The loop that hands the task of `swarm run` to the scheduler, and ends it when it cannot continue.
+ * The leader's loop that passes the task of a one-off run (`swarm run`) to the scheduler, and ends it when it cannot
+ * continue. The user's command holds a lease on the run, which it renews while it is connected.
  *
- * - Owns: the time since each run's command last renewed it.
+ * - Owns: the expiry of each run's lease.
  * - Watches: the tasks of runs; services, nodes and volumes while there are runs.
- * - Writes: the step from `new` to `pending`; `desired_state` and the reason for it.
+ * - Writes: the transition from `new` to `pending`; `desired_state` and the reason for it.
  * - Never: starts or replaces a task, or deletes one (the task reaper does).
  */
 import type { Millis } from '../../../lib/clock.js';
@@ -12,10 +13,10 @@ import { KeyedLoop } from '../../loops/keyed-loop.js';
 import type { Watches } from '../../store/watches.js';
 import { nextOfRun } from './decide.js';
 
-/** The keys are ids of tasks. */
+/** The loop's keys are task ids. */
 export class RunReconciler extends KeyedLoop {
   readonly name = 'runs';
-  /** `until` is monotonic, so the clocks of the managers need not agree. */
+  /** `until` is in monotonic time, so the managers' clocks need not agree. */
   readonly #leases = new Map<string, { renewedAt: string; until: Millis }>();
 
   override async stop(): Promise<void> {

@@ -1,4 +1,6 @@
-/** Serves `swarm run`. The leader's part is in manager/services/runs. */
+/**
+ * Serves `swarm run`, which runs a one-off task with the settings of a service. The leader's part is in reconciler.ts.
+ */
 import { must } from '../../../lib/assert.js';
 import { parseTime, rfc3339, type Clock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -22,7 +24,10 @@ interface Options {
   random: Random;
 }
 
-/** Throws NOT_FOUND, MISSING_FIELD, RUN_CLOSED, RUN_WITHOUT_DATA, LIMIT_REACHED, FEATURE_UNAVAILABLE. */
+/**
+ * Creates the run's task with the desired state `ready`, so that the client can attach before it starts. Throws
+ * NOT_FOUND, MISSING_FIELD, RUN_CLOSED, RUN_WITHOUT_DATA, LIMIT_REACHED, FEATURE_UNAVAILABLE.
+ */
 export async function prepareRun({ store, clock, random }: Options, request: PrepareRunRequest): Promise<NewRun> {
   if (request.args.length === 0) throw swarmError('MISSING_FIELD', { field: 'args', expected: 'a command' });
   const id = newId(random);
@@ -39,7 +44,10 @@ export async function prepareRun({ store, clock, random }: Options, request: Pre
   return { ...run, task: shownTask(run.task) };
 }
 
-/** Throws NOT_FOUND once the task is removed, and RUN_CLOSED. */
+/**
+ * Renews the run's lease, and starts the task if `start` is set. Then long-polls until the task's version differs from
+ * `seen`. Throws NOT_FOUND once the task is removed, and RUN_CLOSED.
+ */
 export async function followRun(
   { store, clock }: Options,
   { id, seen, start }: FollowRunRequest,
@@ -71,7 +79,7 @@ export async function followRun(
   return shownTask(storedRun(store.view, id));
 }
 
-/** Does nothing if the run is gone. */
+/** Does nothing if the run no longer exists. */
 export function endRun({ store }: Options, id: string): Promise<void> {
   return store.update((view) => {
     const task = view.tasks.get(id);

@@ -1,4 +1,7 @@
-/** Makes the task of a run from its service. Pure. */
+/**
+ * Creates the task of a one-off run (`swarm run`) from its service. By default, a mount to which other tasks may write
+ * becomes read-only. Pure.
+ */
 import { rfc3339 } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { STACK_LABEL } from '../../../model/labels.js';
@@ -17,7 +20,9 @@ import { ANYWHERE, homeOf, isLasting, writersOf } from './data.js';
 
 export interface NewRun {
   task: Task;
-  /** As in PrepareRunResponse. */
+  /**
+   * The targets of the mounts that were made read-only. This and the following fields are those of PrepareRunResponse.
+   */
   read_only: string[];
   writers: string[];
   is_earlier_version: boolean;
@@ -56,7 +61,10 @@ export function newRun(context: Context, origin: Origin, request: PrepareRunRequ
   };
 }
 
-/** The run of a member shares a network as its service does, so that it takes no other way out. */
+/**
+ * If the service shares the network namespace of another service, its run does too, so that its traffic takes the same
+ * path.
+ */
 function inPod(task: Task, spec: ServiceSpec, view: StoreView): Task {
   if (task.spec.network_owner === '') return task;
   const owner = ownerTaskFor(task, spec, view);
@@ -64,7 +72,7 @@ function inPod(task: Task, spec: ServiceSpec, view: StoreView): Task {
   return joined(task, owner);
 }
 
-/** Returns the specification of a service that would have the run as its task. It has no ports and no routes. */
+/** Returns the specification of a hypothetical service whose task is the run. It has no ports and no routes. */
 export function specOf(
   { name, labels, task_template: template }: ServiceSpec,
   request: PrepareRunRequest,
@@ -75,7 +83,7 @@ export function specOf(
   const given = new Set(request.env.map(keyOf));
   const container_spec = {
     ...companion.container_spec,
-    // Other labels may tell a proxy to send requests to the container.
+    // Other labels are dropped, since they may tell a proxy to send requests to the container.
     labels: Object.fromEntries(Object.entries(own.labels).filter(([key]) => key === STACK_LABEL)),
     command: request.entrypoint.length > 0 ? request.entrypoint : own.command,
     env: [...own.env.filter((variable) => !given.has(keyOf(variable))), ...request.env],
@@ -85,7 +93,7 @@ export function specOf(
     open_stdin: true,
     mounts: request.volumes === 'volumes_none' ? own.mounts.filter((mount) => !isLasting(mount)) : own.mounts,
   };
-  // A console shows private data, and a dump is large. Both are only for the user who asked.
+  // Logging is off: a console shows private data, and a dump is large. Both are only for the user who started the run.
   const task_template = { ...companion, container_spec, log_driver: { name: 'none' } };
   return makeServiceSpec({ name, labels, mode: { replicated: { replicas: 1 } }, task_template });
 }

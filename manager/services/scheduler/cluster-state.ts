@@ -1,3 +1,7 @@
+/**
+ * The scheduler's in-memory copy of the nodes and tasks. Placed tasks are counted on their nodes, and pending tasks
+ * that need the same placement are grouped, so that they are filtered and ranked only once.
+ */
 import { must } from '../../../lib/assert.js';
 import type { Clock } from '../../../lib/clock.js';
 import { groupBy } from '../../../lib/group-by.js';
@@ -13,15 +17,15 @@ import { Tally } from '../../rules/placement/tally.js';
 import { membersOf } from '../../rules/tasks/pods.js';
 import type { StoreEvent, StoreView } from '../../store/types.js';
 
-/** Whether the task waits for a node, or for the confirmation that it may run on its node. */
+/** Whether the task waits for a node, or for the confirmation that it may run on its preassigned node. */
 function isPlaceable(task: Task): boolean {
   return task.status.state === 'pending' && isWanted(task);
 }
 
 /**
- * Returns a key for tasks that are placed alike: they belong to the same service and version, have the same volumes,
- * paths and networks, and the same node if they have one. If there is no version, the key contains their demands. The tasks
- * of a pod differ by slot, and so do database servers.
+ * Returns a key that is equal for tasks that are placed alike: they have the same service and version, the same
+ * volumes, paths and networks, and the same node if they have one. Without a version, the key contains their placement
+ * requirements. The tasks of a pod differ by slot, and so do database servers.
  */
 function groupKey(task: Task, view: StoreView): string {
   const { networks } = view;
@@ -56,25 +60,29 @@ function mayFreeDirectory(event: StoreEvent): boolean {
 }
 
 /**
- * A task and its holder: a node while it takes up room there, or a group while it waits. Each known task keeps the same
- * object.
+ * A task and its holder: the node on which it occupies resources, or the group in which it waits. A task keeps the same
+ * entry object while it is tracked.
  */
 interface Entry {
   task: Task;
   holder: NodeInfo | Group;
 }
 
-/** Unplaced tasks that are alike. With a `nodeId`, they are for that node only and wait for room there. */
+/**
+ * Pending tasks that need the same placement. If `nodeId` is set, they are preassigned to that node, and wait for room
+ * there.
+ */
 export class Group {
   readonly key: string;
   readonly nodeId: string;
-  /** The names of their local volumes. */
+  /** The names of the tasks' local volumes. */
   readonly volumes: readonly string[];
   readonly #entries = new Set<Entry>();
-  /** Tasks that were added after the last explanation. They may have left the group since. */
+  /** The tasks that were added after the last explanation. They may have left the group since. */
   #untold: Entry[] = [];
   /**
-   * The last explanation of why the tasks wait. All tasks except the untold ones have it in their status, or soon will.
+   * The last explanation of why the tasks wait. All tasks except the unexplained ones have it in their status, or soon
+   * will.
    */
   #told = '';
 
@@ -101,14 +109,14 @@ export class Group {
   remove(entry: Entry): void {
     this.#entries.delete(entry);
   }
-  /** Returns the tasks whose status must get `err`, each of them once. */
+  /** Records `err` as the group's explanation, and returns the tasks whose status does not have it yet, each once. */
   tell(err: string): Task[] {
     const all = new Set(err === this.#told ? this.#untold : this.#entries);
     this.#told = err;
     this.#untold = [];
     return [...all].flatMap((entry) => (this.#entries.has(entry) ? entry.task : []));
   }
-  /** Notes that the tasks get explanations of their own. */
+  /** Forgets the group's explanation, because each task gets its own. */
   forgetTold(): void {
     this.#told = '';
     this.#untold = [];
@@ -116,45 +124,53 @@ export class Group {
 }
 
 /**
- * The scheduler's copy of the cluster's state, and what is due: groups with new tasks, and nodes that may take waiting
- * tasks after a change. Events keep it up to date. The cost of an event does not depend on the number of tasks, unless
- * it removes a node.
+ * The scheduler's copy of the cluster's state, and what is due for the next scheduling pass: groups with new tasks, and
+ * nodes that may take pending tasks after a change. Events keep it up to date. The cost of an event does not depend on
+ * the number of tasks, unless it removes a node.
  */
 export class ClusterState {
   readonly nodes = new Map<string, NodeInfo>();
   readonly tally = new Tally<NodeInfo>();
-  /** Groups for the next pass: with a choice of nodes (`due`), or for one node (`dueBound`). */
+  /** The groups for the next pass: those with a choice of nodes (`due`), and those for one node (`duePreassigned`). */
   readonly due = new Set<Group>();
   readonly dueBound = new Set<Group>();
-  /** Nodes on which tasks have ended or become inactive. */
+  /** The ids of nodes on which tasks have terminated or become inactive. */
   readonly freed = new Set<string>();
-  /** Nodes on which a pass has kept room for tasks that wait for a hold. */
+  /**
+   * The ids of nodes on which a pass has reserved room for tasks that wait for a hold (a pause of their volume for a
+   * move, backup or restore).
+   */
   readonly keptNodes = new Set<string>();
-  /** Waiting groups whose tasks own pods. The services, tasks and volumes of their members decide where they fit. */
+  /**
+   * Groups whose tasks own pods (shared network namespaces). The services, tasks and volumes of the pods' members
+   * decide where they fit.
+   */
   readonly owners = new Set<Group>();
-  /** Waiting groups with bind mounts. The services and tasks that share their paths decide where they fit. */
+  /** Groups with bind mounts. The services and tasks that share their paths decide where they fit. */
   readonly withPaths = new Set<Group>();
-  /** Waiting groups with mounts. Any service or task that shares a directory with them may end their wait. */
+  /** Groups with mounts. A change of any service or task that shares a directory with them may end their wait. */
   readonly withMounts = new Set<Group>();
-  /** Whether tasks wait while nodes are asked about their paths. A preview goes by what is known. */
+  /** Whether tasks wait while their host paths are being checked on the nodes. A preview uses what is already known. */
   awaitsAnswers = true;
-  /** A node was added, removed or changed. Waiting tasks may fit now, or wait for another reason. */
+  /** Whether a node was added, removed or changed. Pending tasks may fit now, or wait for another reason. */
   nodesChanged = false;
   readonly networks: StoreView['networks'];
-  /** For the records of volumes, which the state does not copy. */
+  /** For the volume records, which this state does not copy. */
   readonly view: StoreView;
   readonly #clock: Pick<Clock, 'now'>;
   readonly #groups = new Map<string, Group>();
-  /** The groups with local volumes, by the names of these. */
+  /** The groups with local volumes, by volume name. */
   readonly #byVolume = new Map<string, Set<Group>>();
-  /** By task id. There is only one map of this size, because a second one would be expensive with 100,000 tasks. */
+  /**
+   * Keyed by task id. There is only one map of this size, because a second one would be expensive with 100,000 tasks.
+   */
   readonly #entries = new Map<string, Entry>();
-  /** Waiting tasks that follow another one. */
+  /** Pending tasks that start after their predecessor has stopped (`Task.follows`). */
   readonly #successors = new Set<Entry>();
-  /** Waiting tasks of replicated services that may start beside an old task of their slot. */
+  /** Pending tasks of replicated services that may start beside an old task of their slot. */
   readonly #overlapping = new Set<Entry>();
 
-  /** Copies the store as it is at the first step. The caller applies the events since then. */
+  /** Copies the store as it is when the generator starts. The caller must apply the events since then. */
   static *of(view: StoreView, clock: Pick<Clock, 'now'>): Steps<ClusterState> {
     const state = new ClusterState(view, clock);
     const tasks = [...view.tasks.values()];
@@ -172,15 +188,15 @@ export class ClusterState {
       this.due.size + this.dueBound.size > 0 || (this.#groups.size > 0 && (this.nodesChanged || this.freed.size > 0))
     );
   }
-  /** Returns the tasks that take up room on the node. Iterates over all tasks. */
+  /** Returns the tasks that occupy resources on the node. Iterates over all tasks. */
   *tasksOn(node: NodeInfo): Generator<Task, void> {
     for (const { task, holder } of this.#entries.values()) if (holder === node) yield task;
   }
-  /** Returns the waiting tasks that start after another one of their slot has ended. */
+  /** Returns the pending tasks that start after another task of their slot has terminated. */
   *successors(): Generator<Task, void> {
     for (const { task } of this.#successors) yield task;
   }
-  /** Returns the wanted tasks that stop when a waiting task of their slot runs, as in a start-first update. */
+  /** Returns the placed tasks that will stop once a pending task of their slot runs, as in a start-first update. */
   *outgoing(): Generator<{ task: Task; node: NodeInfo }, void> {
     for (const { task } of this.#overlapping) {
       for (const { id } of this.view.tasks.bySlot(task.service_id, task.slot)) {
@@ -201,7 +217,7 @@ export class ClusterState {
       for (const slot of groupBy(wanted, ({ task }) => task.slot).values()) yield* slot.slice(0, -1);
     }
   }
-  /** Returns the task and its node while it takes up room there. */
+  /** Returns the task and its node, if the task occupies resources there. */
   placed(taskId: string): { task: Task; node: NodeInfo } | undefined {
     const entry = this.#entries.get(taskId);
     return entry?.holder instanceof NodeInfo ? { task: entry.task, node: entry.holder } : undefined;
@@ -209,7 +225,7 @@ export class ClusterState {
   groups(): Iterable<Group> {
     return this.#groups.values();
   }
-  /** Returns the groups that mount a name of which some record has a hold. */
+  /** Returns the groups that mount a volume name for which some record has a hold. */
   groupsWithHolds(): Set<Group> {
     const hasHold = (name: string): boolean => [...this.view.volumes.byName(name)].some(({ hold }) => hold);
     return new Set([...this.#byVolume].flatMap(([name, groups]) => (hasHold(name) ? [...groups] : [])));
@@ -235,14 +251,18 @@ export class ClusterState {
       this.#noteVolumes([event.object.name]);
       if (!event.object.hold) this.#freeKeptRoom();
     }
-    // A service's mode tells whether its tasks go to a true copy, and the cluster has the default of `on_loss`.
+    // A service's mode decides whether its tasks follow their volumes' data, and the cluster has the default of
+    // `on_loss`.
     else if (event.kind === 'service' || event.kind === 'cluster') this.#noteVolumes(this.#byVolume.keys());
   }
-  /** Counts the task as placed before this is written. */
+  /** Counts the task as placed before the assignment is committed. */
   reserve(task: Task): void {
     this.#hold(task);
   }
-  /** Returns to the stored task after a write about it was given up. The task is due again if it still waits. */
+  /**
+   * Replaces the tracked task by `stored`, for example after a write was abandoned. The task is due again if it is
+   * pending.
+   */
   restore(taskId: string, stored: Task | undefined): void {
     this.#release(taskId);
     if (stored) this.#hold(stored);
@@ -250,7 +270,7 @@ export class ClusterState {
   #noteVolumes(names: Iterable<string>): void {
     for (const name of names) for (const group of this.#byVolume.get(name) ?? []) this.setDue(group);
   }
-  /** The next pass keeps again what is still needed. */
+  /** The next pass reserves the room that is still needed again. */
   #freeKeptRoom(): void {
     for (const id of this.keptNodes) this.freed.add(id);
     this.keptNodes.clear();
@@ -295,7 +315,10 @@ export class ClusterState {
     holder.add(here);
     this.setDue(holder);
   }
-  /** In a group, nothing that affects placement has changed, except that the task may now follow another one. */
+  /**
+   * Updates a task that keeps its holder. In a group, nothing that affects placement has changed, except that the task
+   * may now follow another one.
+   */
   #replace(entry: Entry, task: Task): void {
     const { task: old, holder } = entry;
     entry.task = task;

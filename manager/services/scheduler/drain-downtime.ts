@@ -1,4 +1,4 @@
-/** Predicts which services a drain takes down. Pure. */
+/** Predicts which services are unavailable for some time when a node is drained. Pure. */
 import type { Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { nodeName } from '../../../model/node/name.js';
@@ -11,7 +11,7 @@ import type { StoreView } from '../../store/types.js';
 
 type TasksByFate = ReadonlyMap<DrainedTask['fate'], readonly Task[]>;
 
-/** `drainTime`: until the deadline. Infinity: tasks that cannot move keep running. */
+/** `drainTime` is the time until the drain's deadline. With Infinity, tasks that cannot move keep running. */
 export function predictDrainDowntimes(
   view: StoreView,
   node: Node,
@@ -26,7 +26,7 @@ export function predictDrainDowntimes(
   );
 }
 
-/** The longest downtime comes first. */
+/** Returns the possible downtimes, the longest first. */
 function predictForService(
   view: StoreView,
   service: Service,
@@ -37,7 +37,7 @@ function predictForService(
   const select = (...fates: DrainedTask['fate'][]): Task[] => fates.flatMap((fate) => tasks.get(fate) ?? []);
   const findOwn = (fate: DrainedTask['fate']): Task | undefined =>
     select(fate).find(({ service_id }) => service_id === service.id);
-  // A deadline this near comes before any move has ended.
+  // A deadline this short passes before any move has finished.
   const cutShort = drainTime < limits.move_trial_ms ? select('moves') : [];
   const overdue = drainTime === Infinity ? [] : [...select('no_place', 'awaits_volume'), ...cutShort];
   const code = findOwn('awaits_volume') ? 'data_on_node' : findOwn('no_place') ? 'no_other_node' : 'deadline';

@@ -21,8 +21,8 @@ import type { Decision } from './schedule.js';
 import { arriving, isLive } from './succession.js';
 
 /**
- * It places all successors at once. A real drain moves them in turns, so equally good nodes may get other tasks.
- * `drainTime`: until the deadline.
+ * Places all successors at once. A real drain moves them a few at a time, so among equally good nodes the result may
+ * differ. `drainTime` is the time until the drain's deadline.
  */
 export function* previewDrain(
   view: StoreView,
@@ -33,7 +33,7 @@ export function* previewDrain(
   const draft = draftOf(view);
   draft.nodes.put({ ...node, spec: { ...node.spec, availability: 'drain' } });
   const state = yield* ClusterState.of(draft, { now: () => now });
-  // The leader replaces a standby by itself.
+  // A database's standby is omitted, since the leader replaces it separately.
   const live = [...view.tasks.byNode(node.id)].filter((task) => isLive(task) && !isStandby(task.service_labels));
   const successors = new Map<Task, Task>();
   const changes = [...groupBy(live, ({ service_id }) => service_id)].flatMap(([id, tasks]) => {

@@ -1,4 +1,4 @@
-/** Explains why a task is where it is, for each node and in a summary. */
+/** Explains for `swarm task why` why a task is where it is, or what it waits for: for each node, and in a summary. */
 import type { Millis } from '../../../lib/clock.js';
 import { formatWait } from '../../../lib/format.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
@@ -22,8 +22,8 @@ import type { StoreView } from '../../store/types.js';
 const NO_ADDRESSES = 'it waits for its network addresses';
 
 /**
- * Returns each node's reasons against the task at this time, as if the task itself had no place yet, and a summary of
- * its state or of what it waits for. Iterates over all tasks of all nodes. `task`: as it is stored.
+ * Returns why each node would reject the task now, as if the task were not placed yet, and a summary of the task's
+ * state. Iterates over all tasks of all nodes. `task` must be the stored, unredacted task.
  */
 export function* explainTask(view: StoreView, task: Task, now: Millis): Steps<ExplainTaskResponse> {
   const demands = Demands.of(task, view, podDemand(task, view));
@@ -40,7 +40,7 @@ export function* explainTask(view: StoreView, task: Task, now: Millis): Steps<Ex
   return { task, summary: sentences(summary(view, task, verdicts, terms, now), ...notes), nodes };
 }
 
-/** Returns why the task is not on a node that passes all filters. */
+/** Returns reasons other than the filters why the task is not on the node, such as an earlier failure there. */
 function experience(view: StoreView, task: Task, nodeId: string): string[] {
   if (nodeId === task.node_id) return [];
   const isPart = task.slot === 0 && task.node_id !== '';
@@ -152,7 +152,7 @@ function startOf(task: Task, now: Millis): string {
   return 'It starts when the task that it replaces has stopped';
 }
 
-/** Returns unusual facts about the task's place. */
+/** Returns notes about the task's node, if that is removed or not ready, and about a requested move. */
 function oddities(task: Task, node: Node | undefined): string[] {
   const reasons: string[] = [];
   if (!node) reasons.push('The node was removed');
@@ -169,12 +169,12 @@ function outcome({ status }: Task): string {
   return code === 0 ? status.state : `${status.state}, exit code ${code}`;
 }
 
-/** Constraints on these keys select one node. */
+/** A constraint on one of these keys selects a single node. */
 const NAMES_OF_NODES = new Set(['node.id', 'node.hostname', 'node.ip']);
 
 /**
- * Returns where the data of a task without a record is, if the task had to leave that node. Its volume is empty, or has
- * older data.
+ * For a task whose volume has no record, explains where the data is if the task had to leave that node. Its current
+ * volume is empty, or has older data.
  */
 function otherData(view: StoreView, task: Task): string {
   const service = view.services.get(task.service_id);
@@ -183,7 +183,7 @@ function otherData(view: StoreView, task: Task): string {
   if (!home || home.id === task.node_id) return '';
   const unmet = (task.spec.placement?.constraints ?? []).map(parseConstraint).filter((each) => !isMet(each, home));
   const isPlaced = unmet.some(({ key }) => NAMES_OF_NODES.has(key));
-  if (isPlaced) return ''; // a user has placed it here
+  if (isPlaced) return ''; // a user has pinned it to this node
   const name = nameOf(home);
   const steps = [`use "swarm service update --constraint-add node.hostname==${name} ${service.spec.name}"`];
   if (home.spec.availability !== 'active')
@@ -193,7 +193,7 @@ function otherData(view: StoreView, task: Task): string {
 }
 
 /**
- * Returns the node with the slot's data before this task. A task that was started beside the old one has no
+ * Returns the node that had the slot's data before this task. A task that was started beside the old one has no
  * `data_node_id`.
  */
 function nodeBefore(view: StoreView, task: Task, service: Service): string {
@@ -208,7 +208,7 @@ function nodeBefore(view: StoreView, task: Task, service: Service): string {
 
 const because = (what: string, why: string): string => (why === '' ? what : `${what}: ${why}`);
 
-/** Joins the parts as sentences, without the empty ones. */
+/** Joins the non-empty parts as sentences. */
 function sentences(...parts: readonly string[]): string {
   return parts
     .filter((part) => part !== '')

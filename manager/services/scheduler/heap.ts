@@ -31,7 +31,7 @@ export class Heap<T> {
     this.#items[0] = last;
     this.#sink(0);
   }
-  /** Restores the order. Call it after the top has become greater. */
+  /** Restores the heap order after the top item has become greater. */
   topGrew(): void {
     this.#sink(0);
   }

@@ -4,8 +4,9 @@ import { VolumeTerms } from '../../rules/placement/volume-terms.js';
 import type { ClusterState } from './cluster-state.js';
 
 /**
- * The room of tasks that wait for the end of a hold. Until `restore`, they count on the node with their volume.
- * Otherwise a task that waits for room would take it, and a short stop would never end.
+ * Reserves resources for pending tasks that wait for the end of a hold (a time-limited stop of a volume's tasks, for a
+ * move, backup or restore). Until `release`, each such task counts on the node with its volume. Otherwise another
+ * pending task could take those resources, and a short stop would never end.
  */
 export class KeptRoom {
   readonly #kept: { node: NodeInfo; standIn: Task }[] = [];

@@ -5,20 +5,22 @@ import type { ClusterState } from './cluster-state.js';
 
 interface Old {
   node: NodeInfo;
-  /** The task as it is stored, and as it counts until `restore`. */
+  /** `task` is the stored task. `leaving` is the copy that is counted on the node until `restore`. */
   task: Task;
   leaving: Task;
 }
 
 /**
- * Tasks that stop when their successors are prepared (`Task.follows`). Until `restore`, they count as tasks that are
- * being stopped: spreading ignores them, but they take up room. This room is free only for their successors.
+ * Adjusts the node counts for one scheduling pass, to account for predecessors: tasks that stop when their pending
+ * successors are prepared (`Task.follows`). Until `restore`, they count as stopping tasks: spreading ignores them, but
+ * they still occupy resources, which are free only for their successors.
  *
- * Spreading also ignores tasks whose successors start beside them. For all else these count, since both run for a while.
+ * Spreading also ignores outgoing tasks, whose successors start beside them. For everything else these count normally,
+ * since both tasks run for a while.
  */
 export class Predecessors {
   readonly #byId = new Map<string, Old>();
-  /** The nodes of the tasks that run beside their successors, by service and task. */
+  /** The nodes of the outgoing tasks, by service id and task id. */
   readonly #outgoing = new Map<string, Map<string, NodeInfo>>();
 
   constructor(state: ClusterState) {
@@ -35,7 +37,7 @@ export class Predecessors {
       this.#outgoing.set(task.service_id, nodes.set(task.id, node));
     }
   }
-  /** Returns the standing of the task's service as it will be when the old tasks have stopped. */
+  /** Returns the spread statistics of the task's service as they will be when the outgoing tasks have stopped. */
   afterwards({ service_id }: Task, standing: Standing<NodeInfo>): Standing<NodeInfo> {
     const nodes = this.#outgoing.get(service_id);
     if (!nodes) return standing;
@@ -47,11 +49,11 @@ export class Predecessors {
     }
     return { ...standing, counts };
   }
-  /** Returns the node of the task that this one follows. */
+  /** Returns the node of the task that `successor` follows. */
   nodeOf(successor: Task): NodeInfo | undefined {
     return this.#byId.get(successor.follows)?.node;
   }
-  /** Returns the result of `look`, which runs while the successor's predecessor does not count on the node. */
+  /** Calls `evaluate` while the successor's predecessor is not counted on the node, and returns its result. */
   without<T>(successor: Task, node: NodeInfo, look: () => T): T {
     const old = this.#byId.get(successor.follows);
     if (old?.node !== node) return look();

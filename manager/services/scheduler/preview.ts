@@ -1,5 +1,6 @@
 /**
- * Predicts the effect of specifications: which tasks are created, restarted and stopped, and which would find no node.
+ * Predicts the effect of service specifications: which tasks are created, restarted and stopped, and which would find
+ * no node.
  */
 import type { Clock, Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -39,19 +40,19 @@ import {
 } from './update-downtime.js';
 
 export interface PreviewInput {
-  /** Complete and valid, in the form in which they would be created or, if the name exists, updated. */
+  /** Complete and valid specifications, as they would be created or, if the name exists, updated. */
   specs: readonly ServiceSpec[];
-  /** Names of services. Missing ones are ignored. */
+  /** The names of the services to remove. Unknown names are ignored. */
   remove_services: readonly string[];
-  /** Jobs get their specifications, but do not run. */
+  /** If set, jobs get their specifications, but do not run. */
   skips_jobs?: boolean | undefined;
   is_rollback?: boolean | undefined;
 }
 
 /**
- * Predicts the state after the whole change: stopped tasks have left, and new ones use their room. (During a
- * start-first update, both need room for a short time.) Changes nothing, and depends only on the arguments. Returns one
- * entry for each spec, and then one for each removed service.
+ * Predicts the state after the whole change: stopped tasks are gone, and new tasks use their resources. (During a
+ * start-first update, both need resources for a short time.) Changes nothing, and depends only on the arguments.
+ * Returns one entry for each spec, and then one for each removed service.
  */
 export function* preview(
   view: StoreView,
@@ -72,7 +73,7 @@ export function* preview(
   for (const [at, spec] of specs.entries()) {
     const service = proposedService(view, spec, at);
     const isSkipped = skips_jobs && isOneOffJob(spec);
-    // One task of each service is always tried, since it shows demands that no node meets.
+    // At least one task of each service is simulated, since it reveals requirements that no node meets.
     const succession = isSkipped
       ? removalOf(service, view)
       : yield* successionOf(service, view, now, Math.max(1, room));
@@ -116,13 +117,16 @@ export function* preview(
   };
 }
 
-/** Ties a member's task to an owner that stays. An owner that is placed again looks for a node that suits its members. */
+/**
+ * Ties the task of a pod's member to an owner task that stays. An owner that is placed again looks for a node that
+ * suits its members.
+ */
 function besideOwner(task: Task, { spec }: Service, view: StoreView, leaving: ReadonlySet<string>): Task {
   const owner = ownerTaskFor(task, spec, view);
   return owner && !leaving.has(owner.id) && !mustFollowMembers(owner, view) ? joined(task, owner) : task;
 }
 
-/** Places all tasks that wait. Returns the decisions by the ids of their tasks. */
+/** Places all pending tasks. Returns the decisions by task id. */
 export function* decisionsIn(state: ClusterState, now: Millis): Steps<Map<string, Decision>> {
   state.awaitsAnswers = false;
   const byTask = new Map<string, Decision>();
@@ -131,8 +135,8 @@ export function* decisionsIn(state: ClusterState, now: Millis): Steps<Map<string
 }
 
 /**
- * Gives the draft the records that the tracker would make. Holds and surveys count as over. No node is asked, so a
- * volume that no record knows counts as new.
+ * Adds to the draft the volume records that the volume tracker would create. Holds and surveys of the nodes count as
+ * finished. No node is queried, so a volume without a record counts as new.
  */
 export function* draftVolumes(draft: Draft, changes: readonly ProposedChange[]): Steps {
   if (!tracksVolumes(draft.cluster())) return;
@@ -202,8 +206,8 @@ function report(
 }
 
 /**
- * Returns the restarted tasks whose successor gets another node than that with their data. The slot connects the
- * two. Tasks without a slot stay on their node.
+ * Returns the restarted tasks whose successor (the new task in the same slot) would not get the node with their data.
+ * Tasks without a slot stay on their node.
  */
 function movedOf({ restarted, coming }: Succession, decisions: ReadonlyMap<string, Decision>): Task[] {
   if (restarted.length === 0) return [];

@@ -1,3 +1,8 @@
+/**
+ * One scheduling pass: assigns pending tasks to nodes, or records why they must wait. Tasks that need the same
+ * placement are handled as a group, which is "due" if it must be tried in this pass. Tasks with local volumes go to the
+ * node with their data first.
+ */
 import { rfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { eachInSteps, type Steps } from '../../../lib/slices.js';
@@ -24,26 +29,32 @@ import { avoiding, candidates, labelReaders, treeOf, type Candidates, type Tree 
 
 /** The scheduler's decision about one task. */
 export interface Decision {
-  /** The task as it was when the decision was made, and as it will be written. */
+  /** `from` is the task as it was when the decision was made, and `to` is the task to write. */
   from: Task;
   to: Task;
-  /** The chosen node, as it was at that time. Undefined: the task keeps waiting, and its status gets the reason. */
+  /**
+   * The chosen node, as it was at that time. Undefined if the task keeps waiting, in which case its status gets the
+   * reason.
+   */
   node?: Node;
-  /** The records of the task's volumes. They are written in the same transaction, so a hold or a move wins. */
+  /**
+   * The writes of the task's volume records. They are in the same transaction, so a concurrent hold or move of a volume
+   * rejects the assignment.
+   */
   volumes?: readonly VolumeWrite[];
 }
 
 /**
- * Places the tasks that are due in `state`, and counts the room that they take there at once. Places about `most`
- * tasks; the others stay due. The result depends only on the arguments. The pass checks each node once for each kind of
- * demand. After that, the cost for each task, and for each node on which its service has tasks, is the logarithm of the
- * number of nodes. Nothing else may change `state` until the last step.
+ * Places the tasks that are due in `state`, and immediately counts their resources there. Places about `decisionsMax`
+ * tasks; the others stay due. The result depends only on the arguments. The pass checks each node once for each
+ * distinct set of requirements. After that, the cost for each task, and for each node on which its service has tasks,
+ * is logarithmic in the number of nodes. Nothing else may change `state` until the generator has finished.
  */
 export function* schedule(state: ClusterState, now: Millis, most = Infinity): Steps<Decision[]> {
   yield* noteDue(state);
   const pass = new Pass(state, now, most);
   for (const group of state.due) yield* pass.returnToData(group);
-  // Tasks that fit only one node come before those with a choice.
+  // Preassigned tasks come before tasks with a choice of nodes.
   for (const due of [state.dueBound, state.due]) {
     for (const group of due) {
       if (pass.isFull) break;
@@ -58,7 +69,7 @@ export function* schedule(state: ClusterState, now: Millis, most = Infinity): St
   return pass.decisions;
 }
 
-/** Makes groups due: all of them if a node changed, otherwise those that fit where room was freed. */
+/** Marks groups as due: all of them if a node has changed, and otherwise those that fit where resources were freed. */
 function* noteDue(state: ClusterState): Steps {
   if (state.nodesChanged || state.freed.size > 0) {
     yield* eachInSteps(state.groups(), (group) => {
@@ -69,7 +80,7 @@ function* noteDue(state: ClusterState): Steps {
   state.nodesChanged = false;
 }
 
-/** Whether a node with freed room would take a task of the group. */
+/** Whether a node with freed resources would take a task of the group. */
 function mayFitFreed(state: ClusterState, group: Group): boolean {
   if (group.nodeId !== '' ? !state.freed.has(group.nodeId) : state.freed.size === 0) return false;
   const demands = Demands.of(group.sample, state.view);
@@ -89,16 +100,16 @@ class Pass {
   readonly #now: Millis;
   readonly #most: number;
   readonly #timestamp: string;
-  /** One tree for each combination of node demands and spread preferences. */
+  /** One tree of ranked nodes for each combination of node requirements and spread preferences. */
   readonly #trees = new Map<string, Tree>();
-  /** Demands that no node could meet. They are not tried again, since a pass never frees room. */
+  /** The keys of requirements that no node could meet. They are not tried again, since a pass never frees resources. */
   readonly #hopeless = new Set<string>();
   readonly #waiting: { group: Group; demands: Demands; key: string }[] = [];
-  /** Groups whose tasks wait, and whose volumes may be the cause. */
+  /** Groups whose tasks keep waiting, possibly because of their volumes. */
   readonly #restricted: { group: Group; demands: Demands }[] = [];
   readonly #predecessors: Predecessors;
   readonly #keptRoom: KeptRoom;
-  /** The store with this pass's tasks that have mounts, and with their claims. */
+  /** A draft of the store that includes this pass's assigned tasks with mounts, and their claims on volumes. */
   readonly #draft: Draft;
   #isolated: ReadonlySet<string> | undefined;
 
@@ -133,9 +144,9 @@ class Pass {
   }
 
   *place(group: Group): Steps {
-    if (isImageUnchecked(group.sample, this.#state.nodes)) return; // the result changes the nodes, so it is due again
+    if (isImageUnchecked(group.sample, this.#state.nodes)) return; // due again when the check updates the nodes
     if (this.#awaitsMembers(group) || this.#isUnchecked(group.sample)) return;
-    // A task that shares one of its paths may have got a node in this pass.
+    // A task that shares one of these host paths may have been placed in this pass.
     if (group.nodeId === '' && bindsOf(group.sample).length > 0) yield* this.returnToData(group);
     if (group.isEmpty) return;
     const demands = this.#demandsOf(group.sample);
@@ -153,7 +164,7 @@ class Pass {
     this.#waiting.push({ group, demands, key });
   }
 
-  /** Assigns tasks that found no other place to that of the task that they follow, if they fit there. */
+  /** Assigns tasks that found no other node to the node of the task that they follow, if they fit there. */
   *placeSuccessors(): Steps {
     for (const task of [...this.#state.successors()]) {
       const node = this.#predecessors.nodeOf(task);
@@ -176,7 +187,7 @@ class Pass {
     this.#predecessors.restore();
   }
 
-  /** Writes into the status of waiting tasks why they wait. This comes after all others have their nodes. */
+  /** Writes into the status of the remaining tasks why they wait. This must run after all other tasks are placed. */
   *explain(): Steps {
     const refusals = new Map<string, string>();
     for (const { group, demands, key } of this.#waiting) {
@@ -212,17 +223,23 @@ class Pass {
     return Demands.of(task, this.#draft, podDemand(task, this.#draft));
   }
 
-  /** Returns the task, and those of the members if it owns a pod. */
+  /** Returns the task and, if it owns a pod (a shared network namespace), the tasks of the pod's members. */
   #withMembers(task: Task): Task[] {
     return [task, ...(podDemand(task, this.#draft)?.memberTasks ?? [])];
   }
 
-  /** Whether nodes are being asked about paths. Their answers change the nodes, so the task is due again. */
+  /**
+   * Whether the task's host paths are still being checked on the nodes. The results update the nodes, which makes the
+   * task due again.
+   */
   #isUnchecked(task: Task): boolean {
     return this.#state.awaitsAnswers && this.#withMembers(task).some((one) => hasUncheckedPaths(one, this.#draft));
   }
 
-  /** Undefined: neither another server nor older data is the cause of the task's wait. */
+  /**
+   * Returns an error if the task waits because another server uses its data directory, or because it would get older
+   * data.
+   */
   #directoryError(task: Task): TaskError | undefined {
     const [error] = this.#withMembers(task).flatMap((one) => {
       const directories = getDirectoryTerms(one, this.#draft);
@@ -239,7 +256,7 @@ class Pass {
     return error;
   }
 
-  /** Undefined: no bind mount is the cause of the task's wait. */
+  /** Returns an error if the task waits because of a bind mount. */
   #pathError(task: Task): TaskError | undefined {
     const mounting = this.#withMembers(task).filter((one) => bindsOf(one).length > 0);
     if (mounting.length === 0) return undefined;
@@ -248,7 +265,7 @@ class Pass {
     return mounting.flatMap((one) => pathError(one, this.#draft, othersOn) ?? [])[0];
   }
 
-  /** Whether the group's tasks own pods, and it is not known yet what their members need. */
+  /** Whether the group's tasks own pods whose members' requirements are not known yet. */
   #awaitsMembers(group: Group): boolean {
     const pod = podDemand(group.sample, this.#draft);
     if (!pod) return false;
@@ -319,7 +336,7 @@ class Pass {
     }
   }
 
-  /** In an overlay network, a task is of little use on a node that reaches no other. */
+  /** In an overlay network, a task is of little use on a node that cannot reach any other, so such nodes come last. */
   #candidates(task: Task, demands: Demands): Omit<Candidates, 'tasks'> {
     if (!needsAddresses(task)) return this.#ranked(task, demands);
     this.#isolated ??= isolatedNodes(this.#state.view.nodes);
@@ -369,14 +386,14 @@ class Pass {
 
   #claim(writes: readonly VolumeWrite[]): VolumeWrite[] {
     for (const { to } of writes) this.#draft.volumes.put(to);
-    // If one transaction cannot hold them all, the task's successor claims the rest.
+    // Actual changes come first. If one transaction cannot hold all writes, the task's successor claims the rest.
     const claimsFirst = writes.toSorted((a, b) => Number(a.from === a.to) - Number(b.from === b.to));
     return claimsFirst.slice(0, limits.transaction_changes_max - 1);
   }
 
   /**
-   * Returns the reason in Docker's wording. A task for one node, as in a global service, gets the reasons of that node
-   * only. If the node lacks something that may never change, the message also says how to exclude the node.
+   * Returns the reason in Docker's wording. A preassigned task, as in a global service, gets the reasons of its node
+   * only. If that node lacks something that may never change, the message also says how to exclude the node.
    */
   #refusal(group: Group, demands: Demands): string {
     const own = this.#state.nodes.get(group.nodeId);

@@ -1,17 +1,17 @@
 /**
  * The scheduler's loop.
  *
- * - Owns: the step of a task from `pending` to `assigned`, and its `node_id` if it has none yet.
- * - Watches: tasks, nodes and volumes, through every commit. It lists them all only at its start.
+ * - Owns: a task's transition from `pending` to `assigned`, and its `node_id` if it has none yet.
+ * - Watches: tasks, nodes and volumes, through every commit. It lists them all only when it starts.
  * - Writes: `node_id` and status of pending tasks that should run; in the same transaction, the records of their
  *   volumes.
- * - Never: moves an assigned task, creates or ends tasks.
+ * - Never: moves an assigned task, creates or stops tasks.
  *
- * It never waits before it places: the first event starts a pass at once, and the events that arrive while that pass is
+ * There is no debounce: the first event starts a scheduling pass at once, and the events that arrive while that pass is
  * being committed form the next one. So a single task is placed without delay, and many are placed in large batches.
  *
- * A pass runs in slices, and its copy of the cluster must not change meanwhile. So events wait for the next one. A
- * decision that they have overtaken is not written.
+ * A pass runs in time slices, and its copy of the cluster must not change meanwhile, so events are queued for the next
+ * pass. A decision whose input has changed meanwhile is not written.
  */
 import { Backoff } from '../../../lib/backoff.js';
 import { pause, type Cancel, type Clock, type Millis } from '../../../lib/clock.js';
@@ -35,11 +35,11 @@ export class Scheduler implements LeaderLoop {
   readonly #onFatal: (error: unknown) => void;
   readonly #startDelay: LoopOptions['startDelay'];
   readonly #backoff: Backoff;
-  /** Undefined: it must be read from the store. */
+  /** Undefined until it has been read from the store. */
   #state: ClusterState | undefined;
-  /** The whole store was replaced since `#state` was read. */
+  /** Whether `#state` must be read again, as after the whole store was replaced. */
   #isOutdated = false;
-  /** The events that `#state` lacks. */
+  /** The events that have not been applied to `#state` yet. */
   #events: StoreEvent[] = [];
   #unwatch: Cancel | undefined;
   #stopping = new AbortController();
@@ -79,7 +79,7 @@ export class Scheduler implements LeaderLoop {
   }
 
   async #run(delay: Millis): Promise<void> {
-    await Promise.resolve(); // leaves the watch's callback first
+    await Promise.resolve(); // return from the watch's callback first
     if (delay > 0) await this.#pause(delay);
     while (!this.#stopping.signal.aborted && (this.#isBehind || this.#state?.hasWork)) {
       const state = await inSlices(this.#catchUp(), this.#clock);
@@ -115,7 +115,7 @@ export class Scheduler implements LeaderLoop {
       obsolete = decisions;
       if (!(error instanceof SwarmError)) throw error;
       this.#log.warn({ err: error, decisions: decisions.length }, 'placements not stored, deciding again');
-      await this.#pause(this.#backoff.next()); // so that a failing store does not get constant requests
+      await this.#pause(this.#backoff.next()); // back off, so as not to flood a failing store
     }
     for (const { from } of obsolete) state.restore(from.id, this.#store.view.tasks.get(from.id));
   }
@@ -140,19 +140,22 @@ export class Scheduler implements LeaderLoop {
     return obsolete;
   }
 
-  /** A stop ends the pause. */
+  /** Returns early if the loop is stopped. */
   #pause(ms: Millis): Promise<void> {
     return pause(this.#clock, ms, this.#stopping.signal);
   }
 }
 
-/** Whether the input of a decision is unchanged. `written`: the records after the transaction's earlier decisions. */
+/**
+ * Whether the input of a decision is unchanged. `written` has the volume records as the transaction's earlier decisions
+ * leave them.
+ */
 function isCurrent({ from, node, volumes = [] }: Decision, view: StoreView, written: Map<string, Volume>): boolean {
   if (view.tasks.get(from.id) !== from || (node && view.nodes.get(node.id) !== node)) return false;
   return volumes.every(({ from }) => from === (written.get(from.id) ?? view.volumes.get(from.id)));
 }
 
-/** That changes the demands of all waiting tasks. */
+/** Whether the event changes the placement requirements of all pending tasks. */
 const changesDemands = (event: StoreEvent): boolean =>
   event.kind === 'cluster' &&
   event.action === 'update' &&

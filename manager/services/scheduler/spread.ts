@@ -1,3 +1,7 @@
+/**
+ * Ranks nodes so that a service's tasks are spread evenly: first over the values of each spread preference's label, and
+ * then over the nodes.
+ */
 import { must } from '../../../lib/assert.js';
 import { groupBy } from '../../../lib/group-by.js';
 import type { Node, Placement } from '../../../proto/types.js';
@@ -8,8 +12,8 @@ import { Heap } from './heap.js';
 export type LabelReader = (node: Node) => string;
 
 /**
- * Returns readers for the labels of the spread preferences, first to last. Preferences of another form have no effect,
- * as in swarmkit.
+ * Returns readers for the labels of the spread preferences, in order. Preferences of another form have no effect, as in
+ * swarmkit.
  */
 export function labelReaders(placement: Placement | null): LabelReader[] {
   return (placement?.preferences ?? []).flatMap(({ spread }) => {
@@ -22,9 +26,9 @@ export function labelReaders(placement: Placement | null): LabelReader[] {
 }
 
 /**
- * Nodes as a tree, with one level for each spread preference. Below the last level, the nodes are ranked by load,
- * lowest first. In a pass, one tree serves all groups of tasks with the same node demands and spread preferences, one
- * after another.
+ * The nodes as a tree, with one level for each spread preference. Below the last level, the nodes are ranked by load,
+ * lowest first. In a scheduling pass, one tree serves all groups of tasks with the same node requirements and spread
+ * preferences, one group after another.
  */
 export type Tree = { readonly branches: ReadonlyMap<string, Tree> } | { readonly ranked: Ranked };
 
@@ -45,7 +49,7 @@ interface Spot {
 
 const isBefore = (a: Spot, b: Spot): boolean => a.load < b.load || (a.load === b.load && a.info.id < b.info.id);
 
-/** Nodes, ordered by their number of tasks, lowest first. The id decides ties, so that the order is always the same. */
+/** Nodes, ordered by their number of tasks, lowest first. The id breaks ties, so that the order is deterministic. */
 export class Ranked {
   readonly size: number;
   readonly #members: Set<NodeInfo>;
@@ -74,27 +78,34 @@ export class Ranked {
     }
     return undefined;
   }
-  /** Returns nodes that were taken to the ranking. */
+  /** Puts nodes that `take` has removed back into the ranking. */
   give(nodes: readonly NodeInfo[]): void {
     for (const info of nodes) this.#heap.push({ info, load: info.activeTasks });
   }
 }
 
+/** For each node, how many tasks of the service it has (`counts`), and its penalty for recent failures. */
 type Standing = Known<NodeInfo>;
 
-/** The possible places for one group of tasks that are alike. After `close`, the next group may use the tree. */
+/**
+ * The possible nodes for one group of tasks that need the same placement. After `close`, the next group may use the
+ * tree.
+ */
 export interface Candidates {
-  /** Active tasks of the group's service on these nodes, including nodes that take no more tasks. */
+  /** The number of active tasks of the group's service on these nodes, including nodes that take no more tasks. */
   readonly tasks: number;
   /**
-   * Chooses the best node that passes `hasRoom`, calls `place` with it, and returns it. Undefined: no node is left. A
-   * node that does not pass is never checked again.
+   * Chooses the best node that passes `hasRoom`, calls `place` with it, and returns it. Returns undefined if no node is
+   * left. A node that does not pass is never checked again.
    */
   next(hasRoom: (node: NodeInfo) => boolean, place: (node: NodeInfo) => void): NodeInfo | undefined;
   close(): void;
 }
 
-/** `readers`: those that the tree was built with. The cost grows with the tree's branches and the service's nodes. */
+/**
+ * `readers` must be those that the tree was built with. The cost grows with the tree's branches and the service's
+ * nodes.
+ */
 export function candidates(tree: Tree, readers: readonly LabelReader[], standing: Standing): Candidates {
   if ('ranked' in tree) return new Leaf(tree.ranked, standing);
   const [reader, ...deeper] = readers;
@@ -164,8 +175,8 @@ interface Own {
 }
 
 /**
- * Order of preference: fewest failures, fewest tasks of the service, fewest tasks in total, and the id, so that the
- * order is always the same.
+ * The order of preference: fewest failures, fewest tasks of the service, fewest tasks in total, and the id, so that the
+ * order is deterministic.
  */
 function isBetter(a: Own, b: Own): boolean {
   if (a.penalty !== b.penalty) return a.penalty < b.penalty;
@@ -175,8 +186,8 @@ function isBetter(a: Own, b: Own): boolean {
 }
 
 /**
- * Nodes without tasks or repeated failures of the group's service come first, in the order of their rank. The others
- * follow, from a heap.
+ * Nodes without tasks or repeated failures of the group's service come first, in the order of their ranking. The other
+ * nodes follow, from a heap.
  */
 class Leaf implements Candidates {
   tasks: number;
@@ -223,7 +234,10 @@ class Leaf implements Candidates {
   }
 }
 
-/** Chooses a node of `avoided` only when no other is left, whatever the spread. `open` begins a choice among all. */
+/**
+ * Chooses a node in `avoided` only when no other node is left, whatever the spread. `openAll` returns fresh candidates
+ * that include all nodes.
+ */
 export function avoiding(avoided: ReadonlySet<string>, open: () => Candidates): Omit<Candidates, 'tasks'> {
   let choice = open();
   let isAvoiding = avoided.size > 0;

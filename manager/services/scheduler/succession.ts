@@ -1,4 +1,7 @@
-/** Predicts the tasks of a service after a change, by the orchestrator's rules. */
+/**
+ * Predicts which tasks of a service are stopped and created after a change, by the orchestrator's rules. Used for
+ * previews.
+ */
 import { must } from '../../../lib/assert.js';
 import type { Millis } from '../../../lib/clock.js';
 import { groupBy } from '../../../lib/group-by.js';
@@ -17,17 +20,21 @@ export interface Succession {
   restarted: Task[];
   /** Running or starting tasks without a successor. */
   stopped: Task[];
-  /** All tasks that free their room. */
+  /** All tasks that free their resources. */
   leaving: Task[];
   /** New tasks that need a node as soon as the change is made. */
   coming: Task[];
-  /** Number of all tasks that the change creates. For a job, this can be more than run at once. */
+  /** The number of all tasks that the change creates. For a job, this can be more than run at once. */
   created: number;
-  /** Further tasks that need a node at once, but were too many for `coming`. */
+  /**
+   * The number of further tasks that need a node at once, but exceed the limit for `coming`, and so are not simulated.
+   */
   untried?: number;
 }
 
-/** `service`: as it would be stored. `most`: how many additional replicas `coming` may have. */
+/**
+ * `service` is the service as it would be stored. `newTasksMax` limits how many additional replicas `coming` may have.
+ */
 export function* successionOf(service: Service, view: StoreView, now: Millis, most: number): Steps<Succession> {
   const isForLater = service.spec.schedule !== '' && !service.job_status;
   if (isForLater || service.stopped) return { restarted: [], stopped: [], leaving: [], coming: [], created: 0 };
@@ -50,7 +57,7 @@ function* ofReplicas(service: Service, view: StoreView, now: Millis, most: numbe
     tasks,
     live: tasks.filter(isLive),
   }));
-  // As in the orchestrator, running tasks stay before others, and low numbers before high ones.
+  // As in the orchestrator, scaling down keeps running tasks before others, and low slot numbers before high ones.
   const working = slots
     .filter((slot) => slotState(slot.tasks, service, now) !== 'empty')
     .sort((a, b) => Number(runs(b.live, view)) - Number(runs(a.live, view)) || a.place.slot - b.place.slot);
@@ -77,7 +84,7 @@ function* ofReplicas(service: Service, view: StoreView, now: Millis, most: numbe
 }
 
 /**
- * Predicts one task for each node that may have one. `isOld`: whether a task has another specification, or belongs to
+ * Predicts one task for each eligible node. `isOld` tells whether a task has another specification, or belongs to
  * another run of the job.
  */
 function* ofNodes(service: Service, view: StoreView, now: Millis, isOld: (task: Task) => boolean): Steps<Succession> {
@@ -132,7 +139,7 @@ export const isLive = (task: Task): boolean => isWanted(task) && !hasEnded(task)
 const runs = (tasks: readonly Task[], view: StoreView): boolean =>
   tasks.some((task) => task.status.state === 'running' && !isLost(task, view));
 
-/** Creates a task as the orchestrator would, ready for placement. */
+/** Creates a task as the orchestrator would, in the state `pending`. */
 export function arriving(
   service: Service,
   view: StoreView,

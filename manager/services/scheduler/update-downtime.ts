@@ -1,4 +1,4 @@
-/** Predicts what happens during an update, while the old tasks still have their room. */
+/** Predicts the downtime of a service during an update, while its old tasks still occupy their resources. */
 import type { ServiceDowntime } from '../../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { predictDowntime, servingTasks } from '../../rules/disruption/downtime.js';
@@ -12,13 +12,14 @@ import type { Succession } from './succession.js';
 
 export interface ProposedChange {
   service: Service;
+  /** The tasks that the change stops and creates. */
   succession: Succession;
 }
 
 type UpdateAction = 'update' | 'rollback';
 
 /**
- * Returns how many old tasks must stop first, although the order is start-first, because their successors find no place
+ * Returns how many old tasks must stop first although the order is start-first, because their successors do not fit
  * beside them, or write to the same volume.
  */
 export function countTasksInTheWay(
@@ -31,7 +32,7 @@ export function countTasksInTheWay(
   return writers.length > 0 ? writers.length : countWithoutRoom(state, succession);
 }
 
-/** Tasks that stop without a successor do so at once, so only the others can serve meanwhile. */
+/** Tasks without a successor stop at once, so only the other tasks can serve during the update. */
 export function predictUpdateDowntime(
   state: ClusterState,
   { service, succession }: ProposedChange,
@@ -43,7 +44,7 @@ export function predictUpdateDowntime(
   const stopping = new Set(stopped);
   const serving = servingTasks(state.view, service).filter((task) => !stopping.has(task));
   if (serving.length === 0) {
-    // No task that serves gets a successor, as when a global service goes to other nodes.
+    // No serving task gets a successor, as when a global service moves to other nodes.
     const known = { exclusion: { code: 'no_successor' }, servingTasks: 1, affectedTasks: 1 } as const;
     return predictDowntime(state.view, service, action, stopped, known);
   }
@@ -63,7 +64,7 @@ export function fitsNowhere(
   return !restarted.some((old, at) => coming[at] && fitsOn(view, coming[at], old.node_id, old));
 }
 
-/** Returns how many restarted tasks have no place for a successor beside them. */
+/** Returns for how many restarted tasks a successor does not fit beside them. */
 function countWithoutRoom(state: ClusterState, { restarted, coming: [first] }: Succession): number {
   if (!first || restarted.length === 0) return 0;
   const demands = Demands.of(first, state.view);
@@ -76,8 +77,8 @@ function countWithoutRoom(state: ClusterState, { restarted, coming: [first] }: S
 }
 
 /**
- * Gives a node to the first task that starts beside the old ones, since the next service of a deploy cannot use that
- * room. Returns the task, which the caller must remove from `state` again.
+ * Reserves a node for the first task that starts beside the old ones, since the next service of a deploy cannot use
+ * those resources. Returns that task, which the caller must later remove from `state`.
  */
 export function reserveRoom(
   state: ClusterState,

@@ -1,8 +1,12 @@
+/** Calls from a manager to a node about anonymous volumes. */
 import type { AnonymousVolume } from '../../../proto/gen/swarm/v1/AnonymousVolume.js';
 import type { ImageVolumes } from '../../../proto/gen/swarm/v1/ImageVolumes.js';
 
 export interface AnonymousCalls {
-  /** With `services`: those of their running tasks. Without: those of all tasks, and the kept ones. */
+  /**
+   * With `services`, returns the anonymous volumes of these services' running tasks. Without it, returns those of all
+   * tasks, and the volumes retained from exited tasks.
+   */
   'anonymous-volumes': { request: { services?: string[] }; result: { volumes: AnonymousVolume[] } };
   /** Returns the volumes and checks that these images declare. Pulls nothing, and leaves out those that it lacks. */
   'image-volumes': { request: { images: string[] }; result: { images: ImageVolumes[] } };

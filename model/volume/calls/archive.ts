@@ -1,58 +1,71 @@
-/** The calls that take the log of a database to a target. docs/internals/volumes.md explains the words. */
+/**
+ * Calls from a manager to a node that archive a database's write-ahead log (WAL) in a backup target. A receiver service
+ * streams WAL segments into a spool volume, which is stored as snapshots, called parts. A chain is one unbroken history
+ * of the database. A fingerprint is a checksum of the WAL up to a position, and proves that two copies have the same
+ * history.
+ */
 import type { RepositoryName } from '../repository.js';
 import type { ContainerCommand, Pooled, Repository } from './backup.js';
 
-/** A snapshot with segments of one chain. Their names sort in the order in which they were written. */
+/** A snapshot with WAL segments of one chain. Segment names sort in the order in which the segments were written. */
 export interface ArchivePart {
   snapshot: string;
   /** RFC 3339. */
   time: string;
   chain: string;
+  /** The name of the first segment. */
   first: string;
-  /** It may be open. */
+  /** The name of the last segment, which may be incomplete. */
   last: string;
-  /** RFC 3339: with the parts before it, it has at least all that was committed up to then. "": unknown. */
+  /** This part and the earlier ones contain at least all commits up to this time (RFC 3339). Empty if unknown. */
   until: string;
-  /** A replay of these parts must reach this WAL position. Versions below VERIFIED_LEVEL record none. */
+  /** A replay up to this part must reach this WAL position. Versions below VERIFIED_LEVEL do not record it. */
   position?: string;
-  /** Of a place near its end: see wal.ts. */
+  /** The fingerprint of a position near the end of the part (see wal.ts). */
   fingerprint?: string;
 }
 
-/** In each request, `repository` is that of the log: see `archiveOf`. */
+/** In each request, `repository` is the WAL's repository, not the volume's: see `toArchiveRepository`. */
 export interface ArchiveCalls {
-  /** Runs a short command of the method in the database's task. `output`: its end, or after a failure that of the errors. */
+  /**
+   * Runs a short command of the backup method in the database's task. `output` is the end of stdout, or of stderr after
+   * a failure.
+   */
   'archive-command': { request: ContainerCommand & { input: string }; result: { code: number; output: string } };
-  /** Returns the fingerprint of all that a receiver has got from a database that has ended, or "". */
+  /** Returns the fingerprint of all WAL that a receiver has got from a database that has exited, or "". */
   'archive-fingerprint': {
-    /** `image`: that of the target. */
+    /** `image` is the restic image of the backup target. */
     request: { archive: RepositoryName; image: string; spool: string; chain: string };
     result: { fingerprint: string };
   };
   /**
-   * Stores what the receiver's volume has, as one part for each chain. Other chains than `chain` then leave the volume.
-   * `next`: the segment at which the receiver continues `chain`, or "" if it has not begun. `lacksArchived`: the
-   * target has WAL of `chain` that the volume lacks, so nothing of it was stored.
+   * Stores the contents of the spool volume, as one part for each chain. Then deletes all chains except `chain` from
+   * the volume.
+   * - `next`: the segment at which the receiver continues `chain`, or "" if it has not begun.
+   * - `lacksArchived`: the target has WAL of `chain` that the volume lacks, so nothing of that chain was stored.
    */
   'archive-ship': {
     request: {
       repository: Repository;
       create: boolean;
-      /** Its name in the engine. */
+      /** The name of the spool volume in the engine. */
       spool: string;
-      /** "": the receiver is gone. Then the volume is removed. */
+      /** Empty if the receiver is gone. The spool volume is then removed. */
       chain: string;
-      /** As in ArchivePart. "": as at the last call. */
+      /** As in ArchivePart. Empty means unchanged since the last call. */
       until: string;
       position?: string;
-      /** A part gets it as a tag if it has these bytes. */
+      /** Becomes a tag of the part, if the part's WAL matches it. */
       fingerprint?: string;
-      /** With more segments than these, all but the last leave the volume. Until then, each part repeats them. */
+      /**
+       * When the volume has more segments than this, all but the last are deleted from it. Until then, each part
+       * repeats them.
+       */
       segmentsMax?: number;
     };
     result: { next: string; lacksArchived?: true };
   };
-  /** Oldest first. A repository that is missing has none. */
+  /** Returns the parts, oldest first. A missing repository has no parts. */
   'archive-list': { request: Pooled & { repository: Repository }; result: { parts: ArchivePart[] } };
   /** Removes parts, and frees their space. */
   'archive-forget': { request: Pooled & { repository: Repository; snapshots: string[] }; result: object };

@@ -1,18 +1,23 @@
-/** The calls that run restic on a node. Each returns or throws within the time that it is given. */
+/**
+ * Calls from a manager to a node that run restic. Each call returns or throws within its timeout.
+ *
+ * A snapshot counts as a backup only after the leader has confirmed it. A backup set is the backup of a whole stack. A
+ * restore first fills a staging volume, which no task sees.
+ */
 import type { BackupRetention, BackupTargetSpec, Config, Secret, Task } from '../../../proto/types.js';
 
-/** One repository of restic. repository.ts has its address. */
+/** One restic repository. repository.ts computes its address. */
 export interface Repository {
-  /** With its credentials. */
+  /** Includes the credentials. */
   target: BackupTargetSpec;
   clusterId: string;
-  /** `Volume.id`, or MANAGERS. */
+  /** `Volume.id`, or MANAGERS_VOLUME_ID. */
   volumeId: string;
 }
 
 /**
- * Calls that name the same pool may share their containers. The result then has `pooled: true`, and the caller ends
- * with `backup-close-pool`. A node before 0.17.0 ignores the name.
+ * Calls that name the same pool may reuse each other's containers. The result then has `pooled: true`, and the caller
+ * must finish with `backup-close-pool`. Nodes before 0.17.0 ignore the pool.
  */
 export interface Pooled {
   pool?: string | undefined;
@@ -24,91 +29,104 @@ export interface ContainerCommand {
   command: string[];
 }
 
-/** A backup of a database, onto which its log can be replayed (archive.ts). Each field but `ended` is a tag. */
+/**
+ * A base backup of a database, onto which its WAL can be replayed. Each field except `ended` is stored as a snapshot
+ * tag.
+ */
 export interface Base {
+  /** The id of the unbroken WAL history that the backup belongs to. */
   chain: string;
-  /** It needs no segment of the log before this one. */
+  /** The first WAL segment that the backup needs. */
   first: string;
   /** The major version of the database. */
   version: string;
-  /** What the database calls its data, until that is made again. */
+  /** The database's system identifier, which changes when the database is initialized again. */
   system: string;
-  /** Where the container has the data. */
+  /** The data directory in the container. */
   folder: string;
   /** The C library of the image (model/image/libc.ts). Older backups do not have it. */
   libc?: string;
-  /** RFC 3339: the first moment that it can restore. */
+  /** When the backup finished (RFC 3339). That is the earliest moment that it can restore. */
   ended: string;
 }
 
 export type BackupSource =
-  /** The files of a volume, which must be the copy with `mark`. `atRest`: fails if a container with the volume runs. */
+  /**
+   * The files of a volume, which must be the copy identified by `mark`. With `atRest`, the call fails if a running
+   * container mounts the volume.
+   */
   | { kind: 'files'; volume: string; atRest: boolean; mark?: string }
-  /** The output of a command, which must print something and end with 0. */
+  /** The output of a command, which must print something and exit with 0. */
   | ({ kind: 'dump' } & ContainerCommand)
-  /** The same, for a command that prints a base backup. `input` may be secret. An older node ignores it. */
+  /** Like `dump`, for a command that prints a base backup. `input` may be secret, and older nodes ignore it. */
   | ({ kind: 'base'; base: Omit<Base, 'ended'>; input?: string } & ContainerCommand)
-  /** A backup of the managers, which follows as the upload of the call. */
+  /** A backup of the managers' state, which is sent as the call's upload. */
   | { kind: 'upload' }
-  /** The same for the archive of a stack's backup set. */
+  /** The archive of a stack's backup set, which is sent as the call's upload. */
   | { kind: 'set' };
 
-/** The tags `set.NAME` of a snapshot that belongs to a backup set. Its archive has more than its volumes. */
+/**
+ * The `set.NAME` tags of a snapshot that belongs to a backup set. The set's archive has more tags than the snapshots of
+ * its volumes.
+ */
 export type SetTags = { id: string; stack: string } & Record<string, string>;
 
-/** All sets that a stack has. */
+/** The ids of all backup sets that a stack still has. */
 export interface KeptSets {
   stack: string;
   ids: string[];
 }
 
-/** A complete backup: its run has ended with 0, and the leader has confirmed it. */
+/** A complete backup: restic has exited with 0, and the leader has confirmed the snapshot. */
 export interface StoredBackup {
   snapshot: string;
   /** RFC 3339. */
   time: string;
   kind: BackupSource['kind'];
   bytes: number;
-  /** Of the seed record beside the data of a project's folder. */
+  /** For a project folder: the size of the seed record (the list of deployed files) that is stored beside the data. */
   seedBytes?: number;
-  /** Name of the node on which it was made. */
+  /** The name of the node on which the backup was made. */
   node: string;
   generation: number;
-  /** It was empty or had shrunk. So it does not count as a good one. */
+  /** The backup was empty or had shrunk, so it does not count as a good backup. */
   suspect?: true;
-  /** Only the kind `base` has it. */
+  /** Only set if `kind` is `base`. */
   base?: Base;
   set?: SetTags;
 }
 
 /** How to turn a dump or a base backup into the files of a volume. */
 export interface Loader {
-  /** A task of the service, as the model for a container that has no network and is no task. */
+  /** A task of the service. It is the template for the loader's container, which has no network and is not a task. */
   task: Task;
-  /** The volume of the task that the staging volume stands for. Default: the one that is restored. */
+  /** The task's volume that the staging volume replaces in the container. Defaults to the volume being restored. */
   volume?: string;
-  /** Those of the task, with their data in base64. */
+  /** The task's secrets and configs, with their data in base64. */
   secrets: { secret: Secret; data: string }[];
   configs: { config: Config; data: string }[];
-  /** Empty: the container's health check. */
+  /** A command that succeeds when `load` can run. If empty, the container's health check is used. */
   ready: string[];
   load: string[];
 }
 
-/** The log to replay onto a base backup. */
+/** The WAL to replay onto a base backup. */
 export interface Replay {
-  /** Snapshots of the archive, in their order. */
+  /** The snapshots of the WAL archive, in replay order. */
   parts: string[];
-  /** RFC 3339: nothing that was committed later is replayed. "": all of it is. */
+  /** Commits after this time (RFC 3339) are not replayed. If empty, all commits are replayed. */
   at: string;
 }
 
 export interface Replayed {
-  /** RFC 3339. "": the log has none. */
+  /** The time of the last replayed commit (RFC 3339). Empty if the WAL has no commit. */
   lastCommit: string;
-  /** The first segment that the log lacks before its end. The replay has stopped there. "": it lacks none. */
+  /**
+   * The first segment that is missing from the middle of the WAL, where the replay has stopped. Empty if none is
+   * missing.
+   */
   missing: string;
-  /** A node below VERIFIED_LEVEL does not tell. */
+  /** Nodes below VERIFIED_LEVEL do not report this. */
   end?: ReplayEnd;
   /** What the user must know before clients use the data. */
   warning?: string;
@@ -117,21 +135,26 @@ export interface Replayed {
 export interface ReplayEnd {
   /** The WAL position after the last record that was replayed. */
   reached: string;
-  /** Where the last record begins that the replay had to pass, by the fetched segments. "": they have none. */
+  /**
+   * The position of the last record in the fetched segments, which the replay had to pass. Empty if they have no
+   * record.
+   */
   lastRecord: string;
-  /** The WAL has a commit after the moment that was asked for, so the rest of it does not matter. */
+  /** The WAL has a commit after the requested moment, so the rest of the WAL does not matter. */
   isPastMoment: boolean;
 }
 
 export interface BackupCalls {
-  /** Opens the target's index with the password, and writes to it. `create`: makes the index if it is missing. */
+  /**
+   * Opens the target's index with the password, and writes to it. With `create`, creates the index if it is missing.
+   */
   'target-check': { request: { target: BackupTargetSpec; create: boolean }; result: { warnings: string[] } };
   /** Returns the repositories of all clusters, from the target's index. */
   'target-list': {
     request: Pooled & { target: BackupTargetSpec };
     result: { repositories: { clusterId: string; volumeId: string }[] };
   };
-  /** Stores a snapshot that does not count yet. `create`: makes the repository if it is missing. */
+  /** Stores an unconfirmed snapshot. With `create`, creates the repository if it is missing. */
   'backup-store': {
     request: Pooled & {
       repository: Repository;
@@ -141,21 +164,24 @@ export interface BackupCalls {
       generation: number;
       set?: SetTags;
       /**
-       * Keeps the start and the removal of restic's container out of a pause. The node sends one byte when that runs,
-       * waits for the end of the upload, reads the volume, and sends another byte. The upload has only heartbeats.
+       * Waits at a barrier, so that the tasks are not paused while restic's container is started and removed. The node
+       * sends one byte when the container runs, and waits for the end of the upload, which has only heartbeats. It then
+       * reads the volume, and sends another byte.
        */
       onCue?: boolean;
       before?: ContainerCommand;
       /** Also runs if the call fails, or its connection ends. */
       after?: ContainerCommand;
     };
-    /** `backups`: as from `backup-list`, if the node has listed them anyway. */
+    /** `backups` is the result of `backup-list`, if the node had to list them anyway. */
     result: { snapshot: string; bytes: number; addedBytes: number; warnings: string[]; backups?: StoredBackup[] };
   };
   /**
-   * Lets a snapshot count, which gives it another id. Then drops those that do not count, and applies `keep`. A failure
-   * of these two is only a warning. `suspect`: it joins the suspect ones instead, and `keep` applies only to those. A
-   * node below MARKS_LEVEL ignores that. A backup that belongs to a set stays, unless `keptSets` shows that this is gone.
+   * Confirms a snapshot, which changes its id. Then deletes unconfirmed snapshots, and applies the retention `keep`. A
+   * failure of these two steps is only a warning.
+   * With `suspect`, the snapshot is marked as suspect instead, and `keep` applies only to suspect snapshots. Nodes
+   * below MARKS_LEVEL ignore that flag.
+   * A backup that belongs to a set is retained, unless `keptSets` shows that the set is gone.
    */
   'backup-confirm': {
     request: Pooled & {
@@ -167,12 +193,18 @@ export interface BackupCalls {
     };
     result: { backup: StoredBackup; warnings: string[] };
   };
-  /** Oldest first. Suspect ones only on request, since an older leader would take them for good ones. */
+  /**
+   * Returns the backups, oldest first. Suspect backups are only included on request, since an older leader would
+   * mistake them for good ones.
+   */
   'backup-list': {
     request: Pooled & { repository: Repository; withSuspect?: boolean };
     result: { backups: StoredBackup[] };
   };
-  /** Counts all our snapshots, also unconfirmed ones. `stacks`: whose sets have one, or whose deletion has begun. */
+  /**
+   * Counts all our snapshots, including unconfirmed ones. `stacks` are the stacks whose sets have a snapshot here, or
+   * whose deletion has begun.
+   */
   'backup-summary': { request: Pooled & { repository: Repository }; result: { snapshots: number; stacks: string[] } };
   /** Deletes all our snapshots and their data, in the repository and in its WAL archive. Either may be missing. */
   'backup-delete': { request: Pooled & { repository: Repository; stack: string }; result: object };
@@ -182,11 +214,14 @@ export interface BackupCalls {
   'backup-close-pool': { request: { pool: string }; result: object };
   /** Returns the node's time, in RFC 3339. */
   'backup-clock': { request: Record<string, never>; result: { time: string } };
-  /** Frees unused space, and reads a part of the data, or with `whole` all. `damage` is "" if all is well. */
+  /**
+   * Frees unused space, and reads a part of the data, or all of it with `whole`. `damage` is "" if the check passes.
+   */
   'backup-check': { request: Pooled & { repository: Repository; whole?: boolean }; result: { damage: string } };
   /**
-   * Fills a new staging volume (staging.ts) with a backup, verifies it, and writes it to the disk. After a failure,
-   * nothing is left. All kinds but `files` need `loader`. Without `replay`, a base backup is restored as it ended.
+   * Fills a new staging volume (staging.ts) with a backup, verifies it, and syncs it to disk. After a failure, nothing
+   * is left. All kinds but `files` need `loader`. Without `replay`, a base backup is restored to the moment at which it
+   * finished.
    */
   'backup-restore': {
     request: Pooled & {
@@ -196,13 +231,16 @@ export interface BackupCalls {
       staging: string;
       loader?: Loader;
       replay?: Replay;
-      /** It will be discarded. So it leaves room on the disk, and a database is started and asked. `query` may be "". */
+      /**
+       * Set for a restore test, whose staging volume is discarded. The restore then leaves free space on the disk, and
+       * a database is started and queried. `query` may be "".
+       */
       test?: { query: string };
     };
-    /** `checked`: a sentence about what a test has found in the data. */
+    /** `checked` is a sentence about what a test has found in the data. */
     result: { bytes: number; replayed?: Replayed; checked?: string };
   };
 }
 
-/** Runs in a loader in place of the service's program, and ends at SIGTERM. */
+/** Runs in a loader's container in place of the service's program, and exits on SIGTERM. */
 export const IDLE_COMMAND = ['sh', '-c', 'trap exit TERM; while :; do sleep 3600 & wait; done'];

@@ -1,8 +1,8 @@
 /**
- * Work on volumes and logs that a manager asks of a node, through a tunnel. A call is `POST /calls/NAME`. The first line of its
- * body is the request in JSON, and the rest is its upload, if it has one. The answer has a `CallLine` in each line, and
- * ends with a result or an error. When the connection ends, the node stops the work, so no work outlives the leader
- * that wanted it.
+ * The protocol by which a manager has a node work on volumes and logs, through a tunnel. A call is `POST /calls/NAME`.
+ * The first line of the body is the request in JSON, and the rest is the call's upload, if any. Each line of the
+ * response is a `CallLine`, and the last one has a result or an error. When the connection closes, the node stops the
+ * work, so no work outlives the leader that requested it.
  */
 import type { HostPathCalls } from '../../host-paths/calls.js';
 import type { LogCalls } from '../../logs/calls.js';
@@ -19,7 +19,7 @@ import type { StandbyCalls } from './standby.js';
 import type { SurveyCalls } from './survey.js';
 import type { TransferCalls } from './transfer.js';
 
-/** Each member has the types `request` and `result`. */
+/** Maps the name of each call to its `request` and `result` types. */
 export type NodeCalls = DiskCalls &
   SurveyCalls &
   AnonymousCalls &
@@ -41,14 +41,14 @@ export type ResultOf<Name extends CallName> = NodeCalls[Name]['result'];
 
 export interface CallProgress {
   bytes: number;
-  /** 0: unknown. */
+  /** 0 if unknown. */
   totalBytes: number;
 }
 
-/** A line with none of these only shows that the node still works. */
+/** One line of a call's response. A line without any field is a heartbeat. */
 export interface CallLine {
   progress?: CallProgress;
-  /** That many bytes of the call's download follow the line. */
+  /** This many bytes of the call's download follow the line. */
   download?: number;
   result?: object;
   error?: { code: string; message: string };

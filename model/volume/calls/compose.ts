@@ -1,6 +1,6 @@
 import type { ComposeProject } from '../../../proto/gen/swarm/v1/ComposeProject.js';
 
 export interface ComposeCalls {
-  /** Returns the projects of Docker Compose on the node's engine, and which of `volumes` that engine has. */
+  /** Returns the Docker Compose projects on the node's engine, and those of `volumes` that exist there. */
   'compose-projects': { request: { volumes: string[] }; result: { projects: ComposeProject[]; existing: string[] } };
 }

@@ -1,9 +1,11 @@
+/** Calls from a manager to a node about the disk space that images use. */
 import type { Millis } from '../../../lib/clock.js';
 
 export interface DiskCalls {
   /**
-   * Removes the images of `--build` that are not in `needed`, unless a container has them or a deploy may be about to
-   * need them. `again`: when the next of the latter can go. Missing if none waits.
+   * Removes the images built by `--build` that are not in `needed`, unless a container uses them or a deploy may be
+   * about to need them. `again` says when the next image that was spared for a deploy can be removed, and is absent if
+   * there is none.
    */
   'image-clean': { request: { needed: string[] }; result: { again?: Millis } };
   /** Whether an image of this size, as an engine reports it, would leave enough free space. */

@@ -1,14 +1,17 @@
-/** The calls that copy a file or folder of a host into a staging volume (staging.ts) of the same node, in passes. */
+/**
+ * Calls from a manager to a node that copy a file or folder of the host into a staging volume (a temporary volume that
+ * no task sees) on the same node. The copy is made in incremental passes.
+ */
 import type { Transfer } from './transfer.js';
 
 export interface HostFolderCalls {
-  /** `freeBytes`: on the disk with the engine's volumes. */
+  /** `freeBytes` is the free space on the disk with the engine's volumes. */
   'folder-measure': { request: { path: string }; result: { isFile: boolean; bytes: number; freeBytes: number } };
   /**
-   * Copies what has changed since the pass before. The first one creates the staging volume. The `last` one verifies the
-   * copy, and throws FOLDER_IN_USE unless the original is at rest. `file`: as in `ProjectMount`.
+   * Copies what has changed since the previous pass. The first pass creates the staging volume. The `last` pass
+   * verifies the copy, and throws FOLDER_IN_USE if the original is still in use. `file` is as in `ProjectMount`.
    */
   'folder-copy': { request: Transfer & { path: string; file: string; last: boolean }; result: object };
-  /** Forgets the passes. */
+  /** Discards the state that is kept between passes. */
   'folder-close': { request: { volume: string }; result: object };
 }

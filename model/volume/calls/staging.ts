@@ -1,6 +1,6 @@
 /**
- * A staging volume receives the data of a move or a restore. No task sees it until it is whole and takes the place of
- * the volume.
+ * Calls from a manager to a node about staging volumes. A staging volume receives the data of a move or a restore. No
+ * task sees the data until it is complete, and replaces the data of the real volume.
  */
 import type { MovedSeed } from '../../project/calls.js';
 
@@ -10,9 +10,10 @@ export const stagingName = (volume: string, { id, attempts }: { id: string; atte
 
 export interface StagingCalls {
   /**
-   * Makes the staging volume's data that of the volume, whole or not at all. Data that the volume had is set aside as
-   * another volume, whose name is `setAside`; "" if it had none. Then the volume gets `mark`, which the result repeats
-   * if the node can keep it. Throws IN_USE while a container with the volume runs.
+   * Atomically replaces the volume's data with that of the staging volume. The volume's previous data is set aside as
+   * another volume, whose name is returned in `setAside` ("" if there was no data). Then the volume gets `mark`, the id
+   * of the authoritative copy, which the result repeats if the node supports marks. Throws IN_USE while a running
+   * container mounts the volume.
    */
   'staging-adopt': {
     request: {

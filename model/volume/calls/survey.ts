@@ -1,38 +1,42 @@
-/** What a node has under the name of a volume. */
+/**
+ * Calls from a manager to a node that find out which volumes the node has (a survey), and that mark or remove a volume.
+ * A mark is a random id beside a volume's files, which identifies the authoritative copy.
+ */
 export interface VolumeFinding {
   /**
-   * It has a driver or options, so its data is not in a folder of this node's engine. Unrelated to `x-shared`: nodes of
-   * all versions send `Volume.has_driver` under this name.
+   * The volume has a driver or options, so its data is not in a folder of this node's engine. This is unrelated to
+   * `x-shared`: nodes of all versions send `Volume.has_driver` under this name.
    */
   shared: boolean;
   empty: boolean;
-  /** The last write to its files, in milliseconds since 1970 by the node's clock. 0: unknown. */
+  /** The last write to the volume's files, in milliseconds since 1970 by the node's clock. 0 if unknown. */
   modified: number;
-  /** Undefined: unknown, since not all files were read. Then `modified` may be too early. */
+  /** Undefined if not all files were scanned. In that case, `modified` may be too early. */
   bytes?: number;
-  /** See marks.ts. "": it has none. Undefined: the node cannot tell. */
+  /** Empty if the volume has no mark. Undefined if the node cannot tell. */
   mark?: string;
-  /** The stack in its label. Undefined: it has none, or the node is older. */
+  /** The stack in the volume's label. Undefined if there is no such label, or the node has an older version. */
   stack?: string;
 }
 
 export interface SurveyCalls {
   /**
-   * Returns those of the volumes that exist, by name. Without `names`: all. `marked`: also those that have a mark. The
-   * files of these and of `unread` are not read. Others are read for a short time, or with `whole` to the end.
-   * `now`: the node's clock when it began.
+   * Returns those volumes in `names` that exist, or all volumes if `names` is absent. With `marked`, also returns the
+   * volumes that have a mark. The files of those, and of the volumes in `unread`, are not scanned. Other volumes are
+   * scanned for a short time, or completely with `whole`. `now` is the node's time at the start of the survey.
    */
   'volume-survey': {
     request: { names?: string[]; unread?: string[]; marked?: boolean; whole?: boolean };
     result: { found: [string, VolumeFinding][]; now?: number };
   };
   /**
-   * Gives a volume this mark, or with "" none. With `replaces`, only if that is its present one. Returns the mark that it
-   * has afterwards, as in a finding. Throws NOT_FOUND.
+   * Sets a volume's mark, or removes it if `mark` is "". With `replaces`, does so only if that is the current mark.
+   * Returns the resulting mark, as in VolumeFinding. Throws NOT_FOUND.
    */
   'volume-mark': { request: { name: string; mark: string; replaces?: string }; result: { mark?: string } };
   /**
-   * Removes a volume, and the containers of ended tasks that have it. Throws IN_USE. One that is missing is no error.
+   * Removes a volume, and the containers of exited tasks that mount it. Throws IN_USE. A missing volume is not an
+   * error.
    */
   'volume-remove': { request: { name: string }; result: object };
 }

@@ -1,10 +1,11 @@
 /**
- * The calls that copy a volume into a staging volume (staging.ts) of another node, in passes. Each pass carries what
- * has changed since the one before. Only the last one carries folders, symbolic links and special files.
+ * Calls from a manager to nodes that copy a volume into a staging volume (a temporary volume that no task sees) on
+ * another node. Each pass transfers what has changed since the previous pass. Only the last pass transfers folders,
+ * symbolic links and special files.
  */
 import type { MovedSeed } from '../../project/calls.js';
 
-/** The user and the group of a host that are root in its containers. */
+/** The user and group ids on a host to which root in its containers is mapped. */
 export interface Root {
   uid: number;
   gid: number;
@@ -12,49 +13,51 @@ export interface Root {
 
 export interface Transfer {
   volume: string;
-  /** Also tells the transfer from earlier ones of the volume. */
+  /** The name of the staging volume. It also distinguishes this transfer from earlier transfers of the volume. */
   staging: string;
 }
 
-/** What a pass would carry. */
+/** What the next pass would transfer. */
 export interface Changes {
-  /** Of the changed files, without their holes. */
+  /** The size of the changed files, without the holes of sparse files. */
   bytes: number;
   files: number;
-  /** The number of all entries that are no files. */
+  /** The number of all entries that are not regular files. */
   others: number;
 }
 
 export interface TransferCalls {
-  /** On the new node: creates the staging volume. Throws if the data could not take the volume's place in the end. */
+  /** On the new node: creates the staging volume. Throws if the data could not replace the volume later. */
   'transfer-open': { request: Transfer; result: { root: Root; freeBytes: number } };
   /**
-   * On the old node: finds what the next pass must carry. For the `last` one, no container with the volume may run.
-   * Throws VOLUME_MISSING unless the volume is the copy with `mark`.
+   * On the old node: finds what the next pass must transfer. For the `last` pass, no running container may mount the
+   * volume. Throws VOLUME_MISSING unless the volume is the copy identified by `mark`.
    */
   'transfer-scan': { request: Transfer & { last: boolean; mark?: string }; result: Changes };
   /**
-   * On the old node: sends what the scan has found as the download of the call, with the owners for the host of `root`.
-   * The download has the paths to remove, each with a zero byte at its end, then another zero byte, then a tar file.
-   * `digest` stands for the names, kinds, sizes and times of all entries.
+   * On the old node: sends what the scan has found as the call's download, with file owners mapped for the new node's
+   * `root`. The download contains the paths to remove, each terminated by a zero byte, then another zero byte, then a
+   * tar file. `digest` is a checksum of the names, kinds, sizes and times of all entries.
    */
   'transfer-send': {
     request: Transfer & { root: Root };
     result: { digest: string; labels: Record<string, string>; seed?: MovedSeed | undefined };
   };
-  /** On the new node: applies that download, which is the upload of the call, and writes the result to the disk. */
+  /**
+   * On the new node: applies the output of `transfer-send`, which is this call's upload, and syncs the result to disk.
+   */
   'transfer-receive': { request: Transfer & { last: boolean }; result: { digest: string } };
-  /** On the old node: forgets the transfer. */
+  /** On the old node: discards the state of the transfer. */
   'transfer-close': { request: Transfer; result: object };
   /**
-   * Pulls an image, so that a task need not wait for it. Throws IMAGE_NOT_FOUND if a task could not start. `tagAs`: a
-   * further name for it, since a pull by digest leaves no tag, and a plain prune then removes the image.
+   * Pulls an image, so that a task need not wait for it. Throws IMAGE_NOT_FOUND if a task could not start. `tagAs` is
+   * an additional name for the image, since a pull by digest leaves no tag, and a plain prune then removes the image.
    */
   'image-prepare': { request: { image: string; login: string; neverPull: boolean; tagAs?: string }; result: object };
   /**
-   * Returns how many of these layers the engine has, from the lowest on, and the id of an image with them. `stacks`: only
-   * the built images of these count. `partial`: the names of the partial images that have no other layers. Nodes before
-   * 0.15.0 leave it out.
+   * Returns how many of these layers the engine has, counted from the base layer, and the id of an image with them.
+   * With `stacks`, only images built for these stacks count. `partial` lists the partial images that have no other
+   * layers; nodes before 0.15.0 omit it.
    */
   'image-layers': {
     request: { layers: readonly string[]; stacks?: readonly string[] };

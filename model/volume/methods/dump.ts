@@ -1,4 +1,4 @@
-/** The method that stores the output of a user's command. */
+/** The backup method that stores the output of a user's command. */
 import { looksClustered } from '../../disruption/members.js';
 import type { BackupMethod } from './method.js';
 

@@ -1,4 +1,4 @@
-/** The methods that store the files of a volume. */
+/** The backup methods that store the files of a volume. */
 import type { BackupMethod } from './method.js';
 
 export const stop: BackupMethod = {

@@ -1,4 +1,7 @@
-/** What a method of backups is to users. manager/data/backups/methods.ts has what each one does. */
+/**
+ * The user-facing definition of a backup method: its keys, validation and texts. manager/data/backups/methods.ts has
+ * the implementations.
+ */
 import type { BackupPolicy, ServiceSpec } from '../../../proto/types.js';
 
 export type MethodName = Exclude<BackupPolicy['method'], 'unset'>;
@@ -7,26 +10,26 @@ export type MethodName = Exclude<BackupPolicy['method'], 'unset'>;
 export type OwnKey = 'dump' | 'load' | 'same_dump' | 'load_offline' | 'max_log_size' | 'test_query';
 
 export interface BackupMethod {
-  /** Follows its name, in the sentence that explains all methods. */
+  /** A phrase that follows the method's name, in the sentence that explains all methods. */
   summary: string;
-  /** The commands that users must give it, each with what it does. */
+  /** The keys for the commands that users must provide, each with a description. */
   commands?: Partial<Record<OwnKey, string>>;
-  /** Its other keys. */
+  /** The method's other keys. */
   options?: readonly OwnKey[];
-  /** Those of its keys that a restore needs. They may stay when a volume changes to another method. */
+  /** The keys that a restore needs. They may remain in the policy when a volume changes to another method. */
   lasting?: readonly OwnKey[];
-  /** What a stack file gets for the keys that it leaves out. */
+  /** The defaults for keys that a stack file omits. */
   defaults?: { schedule: string; keep: Partial<NonNullable<BackupPolicy['keep']>> };
-  /** It runs commands in a task of the service. */
+  /** The method runs commands in a task of the service. */
   runsInTask?: true;
-  /** It stops the tasks for a second pass. */
+  /** The method stops the tasks for a second pass over the files. */
   stopsTasks?: true;
   /** A restore must know when a container of the service is ready. */
   needsReady?: true;
-  /** Returns why it cannot work with the service in whose task it runs. */
+  /** Returns why the method cannot work with the service in whose task it runs. */
   fault?(spec: ServiceSpec, policy: BackupPolicy): string | undefined;
-  /** About the same service. `source`: that of the volume's mount. */
+  /** Returns warnings about the service in whose task the method runs. `source` is the source of the volume's mount. */
   warnings?(spec: ServiceSpec, source: string, policy: BackupPolicy): string[];
-  /** Says what it changes in that service, for the plan that begins to use it. */
+  /** Describes what the method changes in the service. Shown in the plan of the deploy that first uses the method. */
   effects?(policy: BackupPolicy): string;
 }

@@ -1,17 +1,20 @@
-/** The method that stores base backups of PostgreSQL, and its log. manager/data/backups/postgres/ does the work. */
+/**
+ * The backup method that stores base backups of PostgreSQL, and archives its write-ahead log (WAL) through a receiver
+ * service. manager/data/backups/postgres/ has the implementation.
+ */
 import { limits } from '../../../lib/limits.js';
 import { formatSize } from '../../../lib/units.js';
 import { RECEIVERS_LABEL } from '../../labels.js';
 import { storedNetworks } from '../../network/needs.js';
 import type { BackupMethod } from './method.js';
 
-/** The name of the receiver's role in the database, and of the slot that keeps the log until the target has it. */
+/** The name of the WAL receiver's database role, and of the replication slot that retains WAL until it is archived. */
 export const RECEIVER = 'swarm_archive';
 
 export const postgres: BackupMethod = {
   summary: 'archives base backups and the WAL of PostgreSQL without a pause, for point-in-time recovery',
   options: ['max_log_size', 'test_query'],
-  // The log stays as long as the oldest base backup, and that of half a year is large.
+  // WAL is kept as long as the oldest base backup, and half a year of WAL would be large.
   defaults: { schedule: '@daily', keep: { last: 3, daily: 7 } },
   runsInTask: true,
 
@@ -36,10 +39,10 @@ export const postgres: BackupMethod = {
   },
 };
 
-/** A running database ignores these, so an earlier recovery by another tool may have left any of them set. */
+/** A running database ignores these settings, so an earlier recovery by another tool may have left any of them set. */
 const LEFT_OVER = [
   ...['recovery_target', 'recovery_target_name', 'recovery_target_time', 'recovery_target_xid', 'recovery_target_lsn'],
   ...['recovery_end_command', 'archive_cleanup_command'],
 ];
-/** Options of the server that clear them. */
+/** Server options that clear RECOVERY_SETTINGS. */
 export const CLEAR_RECOVERY = LEFT_OVER.map((name) => `-c ${name}=`).join(' ');

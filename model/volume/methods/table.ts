@@ -1,4 +1,4 @@
-/** All methods of backups. */
+/** The table of all backup methods. */
 import type { BackupPolicy } from '../../../proto/types.js';
 import { dump } from './dump.js';
 import { live, stop } from './files.js';
@@ -9,18 +9,21 @@ const METHODS: Record<MethodName, BackupMethod> = { stop, dump, live, postgres }
 
 export const METHOD_NAMES = Object.keys(METHODS) as MethodName[];
 
-/** Explains the methods, since none is the default. */
+/** Explains the methods to users, who must choose one, since there is no default. */
 export const METHODS_TEXT = METHOD_NAMES.map((name) => `"${name}" ${METHODS[name].summary}`).join('; ');
 
-/** A policy that is not checked yet may name none. That one needs nothing, and does nothing. */
+/**
+ * A policy that has not been validated may name no known method. It is treated as `live`, which has no requirements or
+ * hooks.
+ */
 export const methodOf = ({ method }: { method?: string | undefined }): BackupMethod =>
   METHODS[METHOD_NAMES.find((name) => name === method) ?? 'live'];
 
-/** Returns the commands that a method needs, each with what it does. */
+/** Returns the keys of the commands that a method needs, each with a description. */
 export const commandsOf = ({ commands = {} }: BackupMethod): [OwnKey, string][] =>
   Object.entries(commands) as [OwnKey, string][];
 
-/** Returns the keys that belong to other methods than this one, each with its method. */
+/** Returns the keys that belong to other methods than `method`, each with the method that owns it. */
 export const foreignKeys = (method: string): { key: OwnKey; owner: MethodName }[] =>
   METHOD_NAMES.filter((name) => name !== method).flatMap((owner) =>
     [...commandsOf(METHODS[owner]).map(([key]) => key), ...(METHODS[owner].options ?? [])].map((key) => ({
@@ -29,7 +32,7 @@ export const foreignKeys = (method: string): { key: OwnKey; owner: MethodName }[
     })),
   );
 
-/** Returns those of them that not even the restore of an earlier backup needs. */
+/** Returns the keys of other methods that are not even needed to restore an earlier backup. */
 export const uselessKeys = (method: string): { key: OwnKey; owner: MethodName }[] =>
   foreignKeys(method).filter(({ key, owner }) => !METHODS[owner].lasting?.includes(key));
 

@@ -1,4 +1,7 @@
-/** Votes on their way from a browser to the queue, and from there to the database. Pure. */
+/**
+ * The voting app's data: parses votes from forms and cookies, encodes them for the Redis queue, and computes the
+ * result. Pure.
+ */
 
 export type Choice = 'a' | 'b';
 
@@ -52,7 +55,9 @@ export const cookiesFor = (voter: string, choice: Choice): string[] =>
 
 export const encode = (vote: Vote): string => JSON.stringify(vote);
 
-/** Returns the vote in an entry of the queue. Returns undefined for any other entry, which must not stop the queue. */
+/**
+ * Returns the vote in an entry of the queue. Returns undefined for a malformed entry, which must not block the queue.
+ */
 export function decode(entry: string): Vote | undefined {
   try {
     const { voter, choice, at } = JSON.parse(entry) as Partial<Vote>;

@@ -27,7 +27,9 @@ export async function createTable(pool: pg.Pool): Promise<void> {
   );
 }
 
-/** Stores votes of different voters. Nothing changes if a vote is stored already, or a later one of the same voter. */
+/**
+ * Stores votes of different voters. A vote is ignored if it is stored already, or if a later vote of the same voter is.
+ */
 export async function write(pool: pg.Pool, votes: readonly Vote[]): Promise<void> {
   const columns = [votes.map(({ voter }) => voter), votes.map(({ choice }) => choice), votes.map(({ at }) => at)];
   await pool.query(

@@ -2,7 +2,7 @@ import type { Choice, Counts, Options } from './ballot.js';
 import { shares } from './ballot.js';
 import type { Served } from './serve.js';
 
-/** The two pages, as text. All text from outside is escaped. */
+/** Renders the voting page and the result page as HTML. All untrusted text is escaped. */
 
 const ESCAPES: Record<string, string> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;', "'": '&#39;' };
 export const escape = (text: string): string => text.replace(/[&<>"']/g, (character) => ESCAPES[character] ?? '');

@@ -4,7 +4,7 @@ const RECONNECT_MS = 200;
 
 export type Queue = ReturnType<typeof createQueue>;
 
-/** Creates a client for the Redis that the services share. It reconnects by itself. `wait`: timeout in milliseconds. */
+/** Creates a client for the Redis that the services share. The client reconnects by itself. */
 export function createQueue(wait: number) {
   const client = createClient({
     socket: {

@@ -19,8 +19,8 @@ const PORT = 80;
 const DRAIN_MS = 500;
 
 /**
- * Serves until SIGTERM, then finishes the open requests. Calls `ending` before that, to end responses that never end by
- * themselves.
+ * Serves until SIGTERM, then finishes the open requests. Calls `onShutdown` before that, to end responses that never
+ * end by themselves.
  */
 export function serve(handler: Handler, ending: () => void = () => undefined): void {
   const container = process.env['TASK'] || hostname();

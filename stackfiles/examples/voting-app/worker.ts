@@ -7,9 +7,9 @@ import { createTable, openDatabase, write } from './database.js';
 import { createQueue, type Queue } from './queue.js';
 
 /*
- * The service `worker`: moves votes from Redis into the database. It first moves them to a list of its own, and deletes
- * that list only when they are stored. If a worker is killed in between, the next one in its slot finds the list and
- * stores the votes again.
+ * The service `worker`: moves votes from Redis into the database. It first moves them to a processing list of its own,
+ * and deletes that list only when they are stored. If a worker is killed in between, its replacement in the same slot
+ * finds the list and stores the votes again.
  */
 
 const AT_A_TIME = 500;
@@ -21,14 +21,15 @@ const BATCH_MS = 100;
 const IDLE_S = 2;
 const QUEUE_WAIT_MS = 10_000;
 const AGAIN_MS = 500;
-/** This file is touched in each round, for the health check. */
+/** This file is touched before each batch, for the health check. */
 const ALIVE = '/tmp/alive';
 
 const taken = takenBy(process.env['SLOT'] || hostname());
 let ending = false;
 
 /**
- * Waits for votes and stores them, or stores those that an earlier round has left. Returns the number of stored votes.
+ * Waits for votes and stores them, or stores the votes that a failed batch has left. Returns the number of stored
+ * votes.
  */
 async function round(queue: Queue, database: pg.Pool): Promise<number> {
   let entries = await queue.lRange(taken, 0, -1);

@@ -1,4 +1,4 @@
-/** Who may use the page, and how to invite somebody. */
+/** The Access view: lists who may use the web UI, and shows how to invite somebody. */
 import './access.css';
 import { Users } from 'lucide-preact';
 import type { Access, Holder } from '../../protocol/access.js';

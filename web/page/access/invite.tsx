@@ -1,4 +1,7 @@
-/** Writes the command that invites somebody. The page makes no link itself: that takes the right to use `swarm`. */
+/**
+ * Builds the command that invites a user. The web UI cannot create a sign-in link itself, since that requires access to
+ * the `swarm` command.
+ */
 import { Fragment } from 'preact';
 import { useState } from 'preact/hooks';
 import { shellQuote } from '../../../lib/shell-quote.js';

@@ -1,4 +1,7 @@
-/** How a view offers an action. Nothing changes before the user has seen its plan. */
+/**
+ * Lets a view offer an action, such as scaling a service. The button only opens a dialog: nothing changes until the
+ * user has seen the action's plan and confirmed it.
+ */
 import { computed, signal } from '@preact/signals';
 import type { Action } from '../../protocol/actions.js';
 import { mayAct } from '../../protocol/roles.js';
@@ -8,7 +11,7 @@ import { Button, type Look } from '../ui/button.js';
 import { lazy } from '../ui/lazy.js';
 import { Confirmations } from './confirmation.js';
 
-/** The action whose dialog is open. Its values are those that the dialog's fields begin with. */
+/** The action whose dialog is open. Its properties are the initial values of the dialog's fields. */
 export const proposed = signal<Action | undefined>(undefined);
 
 export const isOffered = (action: Action): boolean =>
@@ -17,7 +20,7 @@ export const isOffered = (action: Action): boolean =>
 const stacksOfServices = computed(() => new Map(services.all().map(({ name, stack }) => [name, stack])));
 const stackOf = (service: string): string => stacksOfServices.value.get(service) ?? '';
 
-/** Shows nothing to a user who may not act. */
+/** Renders nothing if the user's role does not allow the action. */
 export function ActionButton({ action, ...look }: Look & { action: Action }) {
   return isOffered(action) ? <Button {...look} onClick={() => (proposed.value = action)} /> : null;
 }

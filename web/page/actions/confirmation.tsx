@@ -1,4 +1,4 @@
-/** Says how the last action has ended, for eyes and screen readers. */
+/** A toast that reports the result of the last action, both visually and to screen readers. */
 import './confirmation.css';
 import { signal } from '@preact/signals';
 import { X } from 'lucide-preact';
@@ -11,10 +11,10 @@ import { ToneIcon } from '../ui/status.js';
 import { Sentence } from '../ui/text.js';
 
 interface Confirmation {
-  /** Only `good` goes away by itself. */
+  /** Only a `good` confirmation is dismissed automatically. */
   tone: 'good' | 'warn' | 'bad';
   text: string;
-  /** Where the result can be watched. */
+  /** The URL of the view that shows the action's effect. */
   href: string;
 }
 
@@ -26,7 +26,7 @@ const dismiss = (): void => (confirmation.value = undefined);
 
 export function Confirmations() {
   const shown = confirmation.value;
-  // Screen readers announce only what appears in a region that was there before.
+  // Screen readers announce new content only in a live region that already exists, so always render the region.
   return (
     <div class="action-confirmations" role="status">
       {shown && <ConfirmationView shown={shown} />}

@@ -1,4 +1,6 @@
-/** The fields of an action, the plan that follows them, and the one button that carries it out. */
+/**
+ * The dialog of an action: its input fields, a plan that updates as they change, and the button that runs the action.
+ */
 import './dialog.css';
 import { useId, useLayoutEffect, useMemo } from 'preact/hooks';
 import type { Action, Outcome } from '../../protocol/actions.js';
@@ -42,7 +44,7 @@ export function ActionDialog({ action: first, onClose }: { action: Action; onClo
       <Button look="quiet" onClick={onClose}>
         {phase === 'running' ? 'Close' : 'Cancel'}
       </Button>
-      {/* It has the focus unless a field takes that. With `disabled`, it would lose it. */}
+      {/* Focused unless a field takes the focus. `disabled` would drop the focus, hence `aria-disabled`. */}
       <Button
         look="primary"
         type="submit"
@@ -88,11 +90,12 @@ export function ActionDialog({ action: first, onClose }: { action: Action; onClo
   );
 }
 
-/** The Enter that has opened the dialog must not also confirm it. */
+/** Holding down the Enter key that opened the dialog must not also confirm it. */
 function ignoreRepeatedEnter(event: KeyboardEvent): void {
   if (event.repeat && event.key === 'Enter') event.preventDefault();
 }
 
+/** Shows the result of a run as a toast, unless the dialog is still open and shows the result itself. */
 function tell({ action, outcome, setback }: Flow, isClosed: boolean, close: () => void): void {
   const { title, watch } = formOf(action);
   const href = watch(action);

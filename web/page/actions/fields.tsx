@@ -1,4 +1,4 @@
-/** The fields of the actions that have some. */
+/** The input fields of the action dialogs, for those actions that take input. */
 import { Minus, Plus } from 'lucide-preact';
 import type { InputHTMLAttributes } from 'preact';
 import { useId, useMemo, useState } from 'preact/hooks';
@@ -79,7 +79,7 @@ export function ScaleFields({ action, onChange }: FieldsProps<ActionOf<'scale'>>
   );
 }
 
-/** Most changes are of the tag, so typing replaces that. */
+/** Selects the image's tag, so that typing replaces it. Most image changes change only the tag. */
 function selectTag(input: HTMLInputElement): void {
   const tag = /:([^:/@]+)(@.*)?$/.exec(input.value);
   input.setSelectionRange(tag ? tag.index + 1 : input.value.length, input.value.length);

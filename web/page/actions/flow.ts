@@ -1,22 +1,28 @@
-/** The way of one action from its first plan to its outcome. It runs only a plan that the user has seen, and only once. */
+/**
+ * The state machine behind an action's dialog: it requests a plan, requests a new one when the input changes, and runs
+ * the action on confirmation. It runs only a plan that the user has seen, and runs it only once.
+ */
 import { signal } from '@preact/signals';
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
 import type { Action, Outcome, Plan } from '../../protocol/actions.js';
 import type { Failure } from '../../protocol/messages.js';
 
-/** As in link/connection.ts, which needs a browser. */
+/** Duplicates the interface in link/connection.ts, because that module can be loaded only in a browser. */
 interface Handlers<Item> {
   onItem(item: Item): void;
   onEnd(failure?: Failure): void;
 }
 
 export interface Server<Asked = Action, Result = Outcome> {
-  /** Asks again by itself after a passing failure. */
+  /** Retries automatically after a transient failure. */
   plan(action: Asked, handlers: Handlers<Plan>): Cancel;
   run(action: Asked, basis: string, handlers: Handlers<Result>): void;
 }
 
-/** Why the last run has not succeeded. `changed`: the cluster has, since the plan. `unknown`: it may have succeeded. */
+/**
+ * Why the last run did not succeed. `changed`: the cluster has changed since the plan was made. `unknown`: the run may
+ * have succeeded. `refused`: any other error.
+ */
 export interface Setback {
   is: 'changed' | 'unknown' | 'refused';
   message: string;
@@ -24,26 +30,35 @@ export interface Setback {
 
 export interface Flow<Asked = Action, Result = Outcome> {
   action: Asked;
-  /** `shown`: the plan is too new for anybody to have read it. `blocked`: there is nothing that could run. */
+  /**
+   * `shown`: the plan has only just appeared, so the user cannot have read it yet. `blocked`: there is nothing to run.
+   */
   phase: 'planning' | 'shown' | 'ready' | 'blocked' | 'running' | 'done';
-  /** While planning: the plan of the fields before. */
+  /** While a new plan is loading, this is the plan for the previous input. */
   plan?: Plan | undefined;
-  /** Why there is no plan. */
+  /** Why there is no plan: the input is invalid, or the server has rejected the action. */
   refusal?: string | undefined;
   setback?: Setback | undefined;
   outcome?: Result;
 }
 
 export const TYPING_PAUSE: Millis = 250;
-/** The plan for an image asks its registry, which may count the requests. That for a backup set starts restic. */
+/**
+ * A longer debounce for expensive plans. Planning an image change queries the registry, which may limit requests, and
+ * planning the restore of a backup set starts restic.
+ */
 const COSTLY_PAUSE: Millis = 700;
+/** How long a new plan must be visible before it can be confirmed. */
 export const GLANCE: Millis = 200;
 
-/** The last one is the page's own, for a connection that is lost. */
+/** Errors after which the run may still have succeeded. UNREACHABLE is the browser's own code for a lost connection. */
 const UNKNOWN = ['OUTCOME_UNKNOWN', 'RAFT_OUTCOME_UNKNOWN', 'RAFT_STOPPED', 'RAFT_DISK_FULL', 'UNREACHABLE'];
 const CHANGED = ['PAGE_PLAN_CHANGED', 'OUT_OF_DATE', 'DEPLOY_OVERTAKEN'];
 
-/** A channel's URL is a secret, and its plan does not depend on it. So it is sent only once. */
+/**
+ * Blanks the URL of an alert channel. The URL is a secret and does not affect the plan, so it is sent only with the
+ * run.
+ */
 const forPlan = <Asked extends object>(action: Asked): Asked => ('url' in action ? { ...action, url: '' } : action);
 
 export class ActionFlow<Asked extends object = Action, Result = Outcome> {
@@ -55,7 +70,7 @@ export class ActionFlow<Asked extends object = Action, Result = Outcome> {
   #cancelTimer: Cancel | undefined;
   #isClosed = false;
 
-  /** `onEnd` is called after each run, also if that outlasts the dialog. */
+  /** `onEnd` is called after each run, even if the dialog was closed in the meantime. */
   constructor(
     action: Asked,
     server: Server<Asked, Result>,
@@ -72,7 +87,7 @@ export class ActionFlow<Asked extends object = Action, Result = Outcome> {
     this.#plan();
   }
 
-  /** `refusal`: why the fields make no action. */
+  /** Call this when the user changes a field. `inputError` says why the input is not a valid action. */
   edit(action: Asked, refusal?: string): void {
     const { action: before, phase } = this.state.value;
     if (phase === 'running' || phase === 'done') return;

@@ -1,4 +1,4 @@
-/** The words and fields of each kind of action. */
+/** The title, button label and input fields of the dialog for each kind of action. */
 import type { ComponentType } from 'preact';
 import type { Action, ActionOf } from '../../protocol/actions.js';
 import { to } from '../address.js';
@@ -17,21 +17,21 @@ import {
 
 interface Form<Asked> {
   title: (action: Asked) => string;
-  /** Says what happens, so that it can be read alone. */
+  /** The label says what will happen, so that it makes sense without the title. */
   button: (action: Asked) => string;
-  /** The address at which the result shows. */
+  /** Returns the URL of the view that shows the action's effect. */
   watch: (action: Asked) => string;
   Fields?: ComponentType<FieldsProps<Asked>>;
-  /** Why the fields make no action that could be sent. */
+  /** Returns an error message if the input is not a valid action. */
   refusal?: (action: Asked) => string | undefined;
 }
 
 const service = (action: { service: string }): string => to.service(action.service);
 const stack = (action: { stack: string }): string => to.stack(action.stack);
 const alerts = (): string => '/alerts';
-/** A stack has no view of its own until its services are restored. */
+/** Restores link to the backup sets, since a stack has no view of its own until its services are restored. */
 const backupSets = (): string => to.backupSets();
-/** It may be given by its id. */
+/** `ref` is the name or the id of a node. */
 const nodeName = (ref: string): string => nodes.get(ref)?.name ?? ref;
 const subject = (target: string): string => (target === '' ? 'the whole cluster' : target.replace('/', ' '));
 const back = ({ revision }: { revision?: number }): string =>

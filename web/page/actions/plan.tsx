@@ -1,4 +1,7 @@
-/** What an action or a deploy would change, what that does to tasks, and the command that does the same. */
+/**
+ * Renders the plan of an action or a deploy: what would change, the effects on tasks, and the equivalent `swarm`
+ * command.
+ */
 import './plan.css';
 import { ArrowRightLeft, Info, Play, RefreshCw, Square, TriangleAlert } from 'lucide-preact';
 import type { Change, Plan } from '../../protocol/actions.js';
@@ -14,7 +17,7 @@ const VERBS = {
 
 const ICONS = { start: Play, replace: RefreshCw, move: ArrowRightLeft, stop: Square, stuck: TriangleAlert, note: Info };
 
-/** A new object with more settings shows them on request. */
+/** The settings of a new object are collapsed if there are more than this many. */
 const SETTINGS_MAX = 4;
 
 export const PlanView = ({ plan: { changes, notes, warnings, isNothing, command } }: { plan: Plan }) => (

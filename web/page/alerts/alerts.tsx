@@ -1,4 +1,4 @@
-/** What is wrong now, who is told, what is silenced, and by which rules. */
+/** The Alerts view: open problems, alert channels, silences and alert rules. */
 import './alerts.css';
 import { BellOff } from 'lucide-preact';
 import { ActionButton } from '../actions/act.js';

@@ -1,3 +1,4 @@
+/** The card that lists the alert channels, with the delivery status of each. */
 import { BellRing, Plus, Trash2 } from 'lucide-preact';
 import type { AlertChannelSummary } from '../../protocol/alerts.js';
 import { ActionButton } from '../actions/act.js';

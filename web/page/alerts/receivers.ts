@@ -1,6 +1,6 @@
 import type { ChannelKind } from '../../protocol/alerts.js';
 
-/** The kinds of channel, the most common first. */
+/** The display name and an example URL for each kind of alert channel, the most common first. */
 export const RECEIVERS: Record<ChannelKind, { title: string; example: string }> = {
   ntfy: { title: 'ntfy', example: 'https://ntfy.sh/TOPIC' },
   slack: { title: 'Slack', example: 'https://hooks.slack.com/services/…' },

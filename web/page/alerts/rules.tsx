@@ -1,3 +1,4 @@
+/** The card that lists the built-in alert rules, and how long a problem must last before each rule sends an alert. */
 import { groupBy } from '../../../lib/group-by.js';
 import type { DescribedRule } from '../../../model/health/catalog.js';
 import { useAnswer } from '../link/calls.js';

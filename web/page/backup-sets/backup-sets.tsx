@@ -1,4 +1,7 @@
-/** The backup sets of all stacks, also of those that this cluster does not have. */
+/**
+ * The Backup sets view. A backup set is a backup of a whole stack at one moment. The view covers all stacks, including
+ * stacks that exist only in a backup target and not in this cluster.
+ */
 import { Archive } from 'lucide-preact';
 import type { ProtectedStack } from '../../protocol/backup-sets.js';
 import { param, to } from '../address.js';

@@ -1,4 +1,8 @@
-/** The backups on the view of a stack. Their problems are among the stack's troubles. */
+/**
+ * The section about backup sets (backups of a whole stack) in a stack's view. Backup problems are not shown here, since
+ * they are listed with the stack's other problems. A set is "suspect" if its data has shrunk so much that it does not
+ * count as a good backup until a user accepts it.
+ */
 import { Archive } from 'lucide-preact';
 import type { ProtectedStack, SetsStatus } from '../../protocol/backup-sets.js';
 import { ActionButton } from '../actions/act.js';

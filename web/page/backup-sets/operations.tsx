@@ -1,3 +1,4 @@
+/** Shows the backups, restores and restore tests of stacks that are in progress. */
 import type { SetOperation } from '../../protocol/backup-sets.js';
 import { ActionButton } from '../actions/act.js';
 import { UnderWay } from '../volumes/operations.js';

@@ -1,4 +1,7 @@
-/** The sets in the target. They are read only on request, since a node must start restic for that. */
+/**
+ * Lists the backup sets (backups of whole stacks) that are stored in the backup target. The list is loaded only on
+ * request, since a node must start restic to read it.
+ */
 import { ArchiveRestore, List } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import type { ActionOf } from '../../protocol/actions.js';
@@ -14,7 +17,7 @@ import { matches, Table, type Column } from '../ui/table.js';
 import { Moment, Sentence } from '../ui/text.js';
 import { bytesText } from '../ui/words.js';
 
-/** `stack` "": all stacks. An open list is read again when `version` changes. */
+/** An empty `stack` selects all stacks. A list that is already shown is reloaded when `version` changes. */
 export function StoredSets({ stack, version = '' }: { stack: string; version?: string }) {
   const [reads, setReads] = useState(0);
   const lister = (
@@ -54,7 +57,7 @@ const timeOf = ({ time, suspect }: StoredSet) => (
 
 const TIME: Column<StoredSet> = { header: 'Created', cell: timeOf };
 
-/** A phone has no room for two columns. */
+/** Stack and time share a column, since a phone has no room for both. */
 const STACK_AND_TIME: Column<StoredSet> = {
   header: 'Stack and time',
   cell: (set) => (

@@ -1,4 +1,7 @@
-/** One time axis for lanes and charts: its range in the address, its cursor, and the ways to change the range. */
+/**
+ * The time axis that charts and timeline lanes share: its range (kept in the URL), its cursor, and the controls that
+ * pan and zoom it.
+ */
 import './axis.css';
 import { computed, useSignal, type Signal } from '@preact/signals';
 import { ChevronLeft, ChevronRight, ZoomIn, ZoomOut } from 'lucide-preact';
@@ -24,21 +27,23 @@ import {
 } from './period.js';
 
 export interface Axis {
+  /** The range as it is written in the URL. */
   range: Range;
+  /** The range, resolved to absolute times. */
   period: Period;
-  /** The time that the user points at. */
+  /** The time under the pointer. */
   cursor: Signal<Millis | undefined>;
-  /** What the user is dragging over. */
+  /** The interval that the user is selecting by dragging. */
   selection: Signal<Period | undefined>;
 }
 
-/** Undefined: the address has none, or an invalid one. */
+/** Returns undefined if the URL has no range, or an invalid one. */
 export function rangeInAddress(): Range | undefined {
   const range = { since: param('since'), until: param('until') };
   return periodOf(range, now.peek()) && range;
 }
 
-/** While it follows the time, it moves in steps of about a pixel. */
+/** If the range ends at the current time, the axis advances in steps of about one pixel. */
 export function useAxis(range: Range): Axis {
   const [cursor, selection] = [useSignal<Millis>(), useSignal<Period>()];
   const periodNow = (): Period => periodOf(range, now.peek()) ?? { from: now.peek() - 1000, to: now.peek() };
@@ -49,7 +54,7 @@ export function useAxis(range: Range): Axis {
   return useMemo(() => ({ range, period, cursor, selection }), [period]);
 }
 
-/** Each range is an entry in the browser's history, so Back undoes a zoom. */
+/** Each range gets an entry in the browser's history, so that the Back button undoes a zoom. */
 const show = (period: Period): void => go(addressWith(rangeOf(period, now.peek())));
 
 export function RangeChoice({ axis: { range, period } }: { axis: Axis }) {
@@ -102,14 +107,14 @@ export function useWidth(): [RefObject<HTMLDivElement | null>, number] {
 
 export const percent = (share: number): string => `${100 * Math.min(1, Math.max(0, share))}%`;
 
-/** The place of a stretch of time on a track. */
+/** Returns the CSS position of a time interval within a track that spans `period`. */
 export const placeOf = (period: Period, { from, to }: Period) => ({
   left: percent(shareOf(period, from)),
   right: percent(1 - shareOf(period, to)),
 });
 
 const TICK_PIXELS = 60;
-/** A text at the very edge would be cut. */
+/** Tick labels this close to the right edge are hidden, since they would be cut off. */
 const EDGE_PIXELS = 18;
 
 export function Ticks({ axis: { period } }: { axis: Axis }) {
@@ -131,16 +136,16 @@ export function Ticks({ axis: { period } }: { axis: Axis }) {
 
 interface TrackProps extends Omit<HTMLAttributes<HTMLDivElement>, 'children'> {
   axis: Axis;
-  /** Each gets the time and the length of a pixel. */
+  /** Both callbacks get the time under the pointer (`at`), and the duration that one pixel represents (`pixel`). */
   onPoint?: (place?: { at: Millis; pixel: Millis }) => void;
   onPick?: (place: { at: Millis; pixel: Millis }) => void;
   children?: ComponentChildren;
 }
 
-/** A shorter drag is a click. */
+/** A shorter drag counts as a click. */
 const DRAG_PIXELS = 8;
 
-/** An area whose width is the axis. Pointing at it moves the cursor, and a drag with mouse or finger zooms. */
+/** An area that spans the time axis. Hovering over it moves the cursor, and dragging with mouse or finger zooms in. */
 export function Track({ axis, onPoint, onPick, children, ...attributes }: TrackProps) {
   const { period, cursor, selection } = axis;
   const start = useRef<Millis | undefined>(undefined);
@@ -180,7 +185,7 @@ export function Track({ axis, onPoint, onPick, children, ...attributes }: TrackP
         clear();
         show(chosen);
       }}
-      // A finger leaves as soon as it is lifted, and what it has pointed at should stay readable.
+      // A touch pointer leaves when the finger is lifted, but the values under it should stay visible.
       onPointerLeave={({ pointerType }) => pointerType !== 'touch' && clear()}
       onPointerCancel={clear}
       onBlur={clear}
@@ -197,7 +202,7 @@ function Cursor({ axis: { period, cursor, selection } }: { axis: Axis }) {
   return <i class="axis-cursor" style={{ left: percent(shareOf(period, cursor.value)) }} />;
 }
 
-/** A remark beside a time, which stays within the track. */
+/** A tooltip at a position of the axis, from 0 to 1. It stays within the track. */
 export const Tip = ({ share, children }: { share: number; children: ComponentChildren }) => (
   <div class="axis-tip" style={{ left: percent(share), translate: `-${percent(share)}` }}>
     {children}

@@ -1,4 +1,4 @@
-/** A chart on an axis, with its values at the cursor and the changes of that time. */
+/** One chart on a time axis, with a legend that shows the values at the cursor, and marks for timeline events. */
 import './chart.css';
 import { useSignal } from '@preact/signals';
 import type { TargetedKeyboardEvent } from 'preact';
@@ -14,17 +14,20 @@ import { amountText, summaryOf } from './scale.js';
 
 interface ChartProps {
   axis: Axis;
+  /** All charts of the response. They share their start time and step. */
   all: Charts;
   chart: Chart;
   marks: readonly Mark[];
 }
 
-/** Neighbours differ most. */
+/** Ordered so that consecutive colours differ most. */
 const COLOURS = [1, 4, 2, 5, 6, 3].map((number) => `series-${number}`);
-/** The last point is this late at most. An older one does not stand for the end of the range. */
+/**
+ * The newest data point lags by at most this long. An older point is not shown as the value at the end of the range.
+ */
 const LATE: Millis = 180_000;
 
-/** A service has the same colour in all charts, as long as there are enough colours. */
+/** Gives a service the same colour in all charts, as long as there are enough colours. */
 function coloursOf({ charts }: Charts, { lines }: Chart): string[] {
   const first = charts[0]?.lines.map(({ name }) => name) ?? [];
   const kept = lines.map(({ name }) => first.indexOf(name));
@@ -36,7 +39,7 @@ export function ChartView({ axis, all, chart, marks }: ChartProps) {
   const { period } = axis;
   const [element, width] = useWidth();
   const colours = coloursOf(all, chart);
-  // A point stands in the middle of its step. The last step may not be over.
+  // Each point is drawn in the middle of its step. The last step may not have ended yet.
   const times = (chart.lines[0]?.means ?? []).map((_, index) => {
     const begin = all.start + index * all.step;
     return Math.max(begin, Math.min(period.to, begin + all.step / 2));
@@ -54,7 +57,7 @@ export function ChartView({ axis, all, chart, marks }: ChartProps) {
 
 const indexAt = ({ start, step }: Charts, at: Millis): number => Math.floor((at - start) / step);
 
-/** Returns the time and the values at the cursor. Without a cursor: those at the end of the range. */
+/** Returns the formatted time and values at the cursor, or at the end of the range if there is no cursor. */
 function readingOf({ cursor, period }: Axis, all: Charts, { unit, lines, limit }: Chart) {
   const at = cursor.value;
   const last = Math.max(...lines.map(({ means }) => means.findLastIndex((value) => value !== null)));
@@ -98,7 +101,10 @@ function Legend({ axis, all, chart, colours }: Omit<ChartProps, 'marks'> & { col
   );
 }
 
-/** For the keyboard and for screen readers it is a slider, whose value is the cursor. */
+/**
+ * Handles pointer and keyboard input. For keyboards and screen readers, the overlay is a slider whose value is the
+ * cursor.
+ */
 function Pointing({ axis, all, chart, clusters }: Omit<ChartProps, 'marks'> & { clusters: Cluster[] }) {
   const { period, cursor } = axis;
   const pointed = useSignal<{ cluster: Cluster | undefined } | undefined>(undefined);

@@ -6,6 +6,7 @@ import { shareOf } from './period.js';
 
 const SHOWN_MAX = 3;
 
+/** The tooltip for a cluster of overlapping marks on a time axis. It lists their timeline events. */
 export const MarkTip = ({ axis, cluster: { from, to, marks } }: { axis: Axis; cluster: Cluster }) => (
   <Tip share={shareOf(axis.period, axis.cursor.value ?? from)}>
     <span class="soft">{periodText(from, to)}</span>

@@ -1,19 +1,20 @@
-/** Happenings as marks on an axis. Pure. */
+/** Converts timeline events to marks on a time axis, and clusters the marks that would overlap. Pure. */
 import type { Millis } from '../../../lib/clock.js';
 import type { Happening, Kind } from '../../protocol/timeline.js';
 import type { Period } from './period.js';
 
-/** `to` is Infinity for something that has not ended. */
+/** `to` is Infinity for an event that has not ended. */
 export interface Mark extends Period {
   id: string;
+  /** The timeline event that the mark stands for. */
   happening: Happening;
-  /** The rows that show it: its own or that of its deploy, and that of its end. */
+  /** The ids of the timeline rows that show the event: its own row or that of its deploy, and the row of its end. */
   rows: string[];
 }
 
 /**
- * `happenings`: the newest first. The failures within a deploy get marks of their own. A beginning and its end are one
- * mark.
+ * `events` must be ordered newest first. Failures within a deploy get their own marks. An event that begins a
+ * condition, such as a node being down, and the event that ends it become one mark.
  */
 export function marksOf(happenings: readonly Happening[]): Mark[] {
   const marks: Mark[] = [];
@@ -36,22 +37,22 @@ export function marksOf(happenings: readonly Happening[]): Mark[] {
   return marks;
 }
 
-/** Marks that would cover each other. */
+/** Marks that would overlap on the screen. */
 export interface Cluster extends Period {
-  /** What went wrong comes first, and then the newest. */
+  /** Failures first, then the newest. */
   marks: [Mark, ...Mark[]];
 }
 
 const MARK_PIXELS = 12;
 
 /**
- * Joins the marks that begin within a few pixels, so their number depends on the width alone. A mark that lasts does not
- * take in those that begin meanwhile.
+ * Clusters the marks that begin within a few pixels of each other, so the number of clusters is bounded by the width. A
+ * long mark does not absorb the marks that begin during it.
  */
 export function clustersOf(marks: readonly Mark[], period: Period, width: number): Cluster[] {
   const near = (MARK_PIXELS * (period.to - period.from)) / Math.max(1, width);
   const clusters: Cluster[] = [];
-  // The period moves in steps, so the newest marks may be a little ahead of it.
+  // The period advances in steps, so the newest marks may be slightly past its end.
   const shown = marks.filter(({ from, to }) => to >= period.from && from <= period.to + near);
   for (const mark of shown.sort((a, b) => a.from - b.from)) {
     const [from, to] = [Math.max(mark.from, period.from), Math.max(mark.from, Math.min(mark.to, period.to))];
@@ -66,7 +67,7 @@ export function clustersOf(marks: readonly Mark[], period: Period, width: number
   return clusters;
 }
 
-/** Returns the cluster that begins under the pointer, or else one that lasts there. */
+/** Returns the cluster that begins under the pointer, or else a cluster that spans the pointer's time. */
 export function nearest(
   clusters: readonly Cluster[],
   { at, pixel }: { at: Millis; pixel: Millis },
@@ -77,6 +78,6 @@ export function nearest(
   return clusters.findLast(({ from, to }) => from <= at && at <= to);
 }
 
-/** Returns the beginnings of the marks of one kind. */
+/** Returns the marks of one kind, each reduced to its start time. */
 export const momentsOf = (marks: readonly Mark[], kind: Kind): Mark[] =>
   marks.filter(({ happening }) => happening.kind === kind).map((mark) => ({ ...mark, to: mark.from }));

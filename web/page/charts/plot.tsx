@@ -1,4 +1,7 @@
-/** Draws the lines of a chart. The cursor, the marks and the times are not its work, since lanes share them. */
+/**
+ * Draws the lines of a chart with uPlot. The cursor, the marks and the time labels are drawn by other components, since
+ * the timeline's lanes use them too.
+ */
 import 'uplot/dist/uPlot.min.css';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import uPlot from 'uplot';
@@ -9,7 +12,7 @@ import { useWidth } from './axis.js';
 import type { Period } from './period.js';
 import { amountText, topOf } from './scale.js';
 
-/** As in axis.css and chart.css. */
+/** In pixels. Must match axis.css and chart.css. */
 const GUTTER = 60;
 const MARGIN = 8;
 
@@ -17,7 +20,7 @@ interface PlotProps {
   chart: Chart;
   /** The time of each point. */
   times: Millis[];
-  /** A token for each line. */
+  /** The name of a CSS colour variable for each line, such as "series-1". */
   colours: string[];
   period: Period;
 }
@@ -52,7 +55,10 @@ export function Plot({ chart, times, colours, period }: PlotProps) {
 
 const faint = (token: string, alpha: number): string => colourOf(token).replace(')', `, ${alpha})`);
 
-/** A point between two holes has no line, as when a service is one minute old. */
+/**
+ * Selects the points whose neighbours are both missing, as when a service is one minute old. They have no line, so they
+ * are drawn as dots.
+ */
 const lonePoints: uPlot.Series.Points.Filter = ({ data }, index) => {
   const values = [...(data[index] ?? [])];
   const isHole = (at: number): boolean => typeof values[at] !== 'number';

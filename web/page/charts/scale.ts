@@ -1,12 +1,14 @@
-/** The height of a chart, and the words for its values. Pure. */
+/** Computes the y-axis range of a chart, and formats its values. Pure. */
 import type { Chart, Values } from '../../protocol/timeline.js';
 import { bytesText, rounded } from '../ui/words.js';
 
 type Unit = Chart['unit'];
 
-/** A limit that is further above the use would press the line flat. */
+/**
+ * A limit that exceeds the usage by more than this factor is left off the axis, since it would flatten the usage line.
+ */
 const LIMIT_FACTOR_MAX = 20;
-/** Their halves are round too. */
+/** The allowed factors for the axis maximum, by base. Half of each is a round number too, for the middle grid line. */
 const ROUND = {
   10: [1, 2, 3, 4, 5, 6, 8, 10],
   1024: [1, 2, 3, 4, 6, 8, 12, 16, 24, 32, 48, 64, 96, 128, 192, 256, 384, 512, 768, 1024],
@@ -14,9 +16,9 @@ const ROUND = {
 
 interface Scale {
   text: (value: number) => string;
-  /** A chart reaches at least this high, so that noise does not look like load. */
+  /** The axis reaches at least this value, so that noise does not look like load. */
   least: number;
-  /** Its top is a round multiple of a power of this. */
+  /** The axis maximum is a round multiple of a power of this base. */
   base: keyof typeof ROUND;
 }
 
@@ -41,18 +43,18 @@ export const amountText = (unit: Unit, value: number): string => SCALES[unit].te
 
 const highest = (values: Values): number => Math.max(0, ...values.map((value) => value ?? 0));
 
-/** Returns the round value at the top of the chart. */
+/** Returns the round value at the top of the y-axis. */
 export function topOf({ unit, lines, limit }: Chart): number {
   const { least, base } = SCALES[unit];
   const used = Math.max(least, ...lines.flatMap(({ means, peaks }) => [highest(means), highest(peaks)]));
   const allowed = highest(limit?.values ?? []);
-  // Values have four digits, so a limit of 512 MiB may arrive as a little more.
+  // Values are rounded to four significant digits, so a limit of 512 MiB may arrive as slightly more.
   const needed = 0.999 * Math.max(used, allowed <= LIMIT_FACTOR_MAX * used ? allowed : 0);
   const power = base ** Math.floor(Math.log(needed) / Math.log(base));
   return power * (ROUND[base].find((factor) => factor * power >= needed) ?? base);
 }
 
-/** Returns the chart in words, for those who do not see it. */
+/** Returns a text summary of the chart for screen readers. */
 export function summaryOf({ title, unit, lines, limit }: Chart): string {
   const parts = lines.map(({ name, mean, peak }) =>
     `${name} mean ${amountText(unit, mean)}, peak ${amountText(unit, peak)}`.trim(),

@@ -1,3 +1,4 @@
+/** The card with the resource usage charts of a service, stack or node. Timeline events are marked on the charts. */
 import { useMemo } from 'preact/hooks';
 import { useStory } from '../story/use-story.js';
 import { Card } from '../ui/layout.js';

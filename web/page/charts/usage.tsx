@@ -1,4 +1,7 @@
 import { lazy } from '../ui/lazy.js';
 
-/** A card with the charts of what something has used, with its limits and its changes. Its range is in the address. */
+/**
+ * The lazily loaded card with the resource usage, limits and changes of a service, stack or node. Its time range is in
+ * the URL.
+ */
 export const UsageCard = lazy(async () => (await import('./usage-card.js')).UsageCard);

@@ -3,7 +3,7 @@ import type { Failure } from '../../protocol/messages.js';
 import type { Charts, ChartsRequest } from '../../protocol/timeline.js';
 import { useAnswer } from '../link/calls.js';
 
-/** Empty frames stand in the place of the charts until they are there, so that nothing jumps. */
+/** Empty charts that are shown until the data arrives, so that the layout does not shift. */
 const FRAMES: Charts = {
   start: 0,
   step: 60_000,
@@ -13,7 +13,7 @@ const FRAMES: Charts = {
   ],
 };
 
-/** While another range loads, the charts of the last one stay. */
+/** Fetches the usage charts. While a new range loads, the charts of the previous range are still returned. */
 export function useCharts(request: ChartsRequest | null): {
   all: Charts;
   isBusy: boolean;

@@ -6,13 +6,13 @@ interface ChooserProps extends Look {
   onFiles: (files: File[]) => void;
 }
 
-/** A button that opens the browser's dialog for files. */
+/** A button that opens the browser's file picker. */
 export function Chooser({ of, onFiles, ...look }: ChooserProps) {
   const input = useRef<HTMLInputElement>(null);
   const choose = (): void => {
     if (!input.current) return;
     input.current.webkitdirectory = of === 'folder';
-    input.current.value = ''; // or choosing the same file again would be no change
+    input.current.value = ''; // otherwise picking the same file again fires no change event
     input.current.click();
   };
   return (

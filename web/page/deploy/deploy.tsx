@@ -1,4 +1,4 @@
-/** Deploys a stack from pasted, dropped or chosen files. */
+/** The Deploy view: deploys a stack from pasted, dropped or picked files. `draft` holds the user's input. */
 import './deploy.css';
 import type { Signal } from '@preact/signals';
 import { ArrowRight, FileLock } from 'lucide-preact';
@@ -92,7 +92,10 @@ export function DeployView() {
   );
 }
 
-/** Takes files that are dropped anywhere in the window. The browser would leave the page to show them. */
+/**
+ * Accepts files that are dropped anywhere in the window, where the browser would otherwise navigate to them. Returns
+ * whether files are being dragged over the window.
+ */
 function useDrops(isOpen: boolean): boolean {
   const [isOver, setOver] = useState(false);
   useEffect(() => {

@@ -1,4 +1,7 @@
-/** What the user has prepared. It outlives the view, but only in the tab's memory, since it may contain secrets. */
+/**
+ * The draft of a deploy: the files, variables and options that the user has entered. It survives navigation to other
+ * views, but is kept only in the tab's memory, since it may contain secrets.
+ */
 import { batch, computed, effect, signal } from '@preact/signals';
 import type { Cancel, Millis } from '../../../lib/clock.js';
 import type { Checked, Place, Upload } from '../../protocol/deploy.js';
@@ -15,12 +18,12 @@ export const name = signal('');
 export const variables = signal('');
 export const prune = signal(false);
 export const rollbackOnFailure = signal(false);
-/** Where to look for a file that the stack names. */
+/** The folders that are searched for files that the Compose files refer to. */
 export const folders = signal<readonly Folder[]>([]);
-/** Why the files that were last offered were not taken. */
+/** Why the files that the user last dropped or picked were not added. "" if they were. */
 export const refusal = signal('');
 
-/** The file in the editor, and a place in it that the user has asked for. */
+/** The file that is open in the editor, and the location in it that the user has jumped to. */
 export const goal = signal<{ path: string; place?: Place }>({ path: '' });
 export const shown = computed(
   () => files.value.find(({ path }) => path === goal.value.path) ?? files.value[0] ?? BLANK,
@@ -28,7 +31,7 @@ export const shown = computed(
 
 export const isEmpty = computed(() => files.value.every(isBlank));
 
-/** Why there is nothing that the server could check. */
+/** Why the draft cannot be sent to the server for a check. "" if it can. */
 export const obstacle = computed(() => {
   if (isEmpty.value) return '';
   if (!files.value.some((file) => file.isCompose && !isBlank(file)))
@@ -36,7 +39,7 @@ export const obstacle = computed(() => {
   return whyTooMuch(files.value.map(({ bytes }) => bytes.length));
 });
 
-/** It changes with each key, so it holds no encoded files. */
+/** Identifies the draft's current content. It is recomputed on every keystroke, so it holds no encoded files. */
 const version = computed(() => ({ files: files.value, variables: variables.value, name: name.value }));
 
 export const upload = (): Upload => ({
@@ -46,7 +49,10 @@ export const upload = (): Upload => ({
   name: name.peek(),
 });
 
-/** The server's last answer. It stays while the next one is awaited, so that nothing flickers. */
+/**
+ * The result of the server's last check. `of` is the `version` that was checked. The result stays while the next check
+ * runs, so that nothing flickers.
+ */
 export const verdict = signal<{ of: unknown; checked?: Checked; failure?: string } | undefined>(undefined);
 export const isChecking = computed(
   () => !isEmpty.value && obstacle.value === '' && verdict.value?.of !== version.value,
@@ -57,7 +63,7 @@ export const isReady = computed(() => {
   return of === version.value && !!checked?.name && checked.remarks.every(({ severity }) => severity !== 'error');
 });
 
-/** Has the draft checked after each change. `complete` adds what it can find of the missing files. */
+/** Has the server check the draft after each change. `addMissingFiles` adds the missing files that it can find. */
 export function keepChecked(complete: (checked: Checked) => Promise<void>): Cancel {
   return effect(() => {
     const [of] = [version.value, folders.value];
@@ -66,7 +72,7 @@ export function keepChecked(complete: (checked: Checked) => Promise<void>): Canc
       const accept = async (checked: Checked): Promise<void> => {
         files.value = withWantedPaths(files.value, checked);
         if (of === version.value) await complete(checked);
-        // With more files, the answer is out of date before anybody has seen it.
+        // If files were added in the meantime, the result is already outdated and is not shown.
         if (of === version.value) verdict.value = { of, checked };
       };
       cancel = follow('deploy.check', upload, {
@@ -97,5 +103,5 @@ export function clear(): void {
   });
 }
 
-// The next user of this tab must not find it.
+// Clear the draft when the user loses the role, as on sign-out, so that the next user of this tab cannot see it.
 effect(() => void (hasRole('deploy') || clear()));

@@ -1,4 +1,4 @@
-/** The editor of one file. Tab is not bound, so it leaves the editor as it leaves any field. */
+/** The CodeMirror editor for one file. The Tab key is not bound, so it moves the focus as in any other field. */
 import { defaultKeymap, history, historyKeymap } from '@codemirror/commands';
 import { yaml } from '@codemirror/lang-yaml';
 import { HighlightStyle, syntaxHighlighting } from '@codemirror/language';
@@ -11,12 +11,15 @@ import type { Place, Remark } from '../../protocol/deploy.js';
 import { isYaml } from './files.js';
 
 export interface EditorProps {
-  /** Give it as the `key` too: each file has its own editor. */
+  /** Pass the path as `key` too, since each file needs its own editor. */
   path: string;
   text: string;
-  /** Undefined while they would be of an older text. The marks then move with the text. */
+  /**
+   * Errors and warnings. Undefined while they belong to an older text: the existing underlines then move with the
+   * edits.
+   */
   remarks: readonly Remark[] | undefined;
-  /** Each new object puts the cursor there. */
+  /** Whenever this is a new object, the cursor moves to its location. */
   goal: Place | undefined;
   onText: (text: string) => void;
   onSubmit: () => void;
@@ -52,7 +55,7 @@ export function Editor({ path, text, remarks, goal, ...handlers }: EditorProps) 
         isYaml(path) ? [yaml(), syntaxHighlighting(COLOURS), placeholder('Paste a Compose file here')] : [],
         EditorView.lineWrapping,
         EditorView.contentAttributes.of({ 'aria-label': `Text of ${path}`, tabindex: '0' }),
-        // The view takes a dropped file as a file. The editor would insert its text.
+        // The Deploy view adds a dropped file to the draft. The editor would insert the file's text instead.
         EditorView.domEventHandlers({ drop: ({ dataTransfer }) => dataTransfer?.types.includes('Files') }),
         EditorView.updateListener.of(({ transactions, state }) => {
           if (transactions.some((one) => one.docChanged && !one.isUserEvent(GIVEN)))
@@ -86,7 +89,7 @@ export function Editor({ path, text, remarks, goal, ...handlers }: EditorProps) 
   return <div class="deploy-editor" ref={element} />;
 }
 
-/** Marks a change that is not the user's, so that the file keeps its bytes. */
+/** Tags a change that does not come from the user, so that the file keeps its original bytes. */
 const GIVEN = 'given';
 
 function offsetOf(doc: Text, { line, column }: Place): number {
@@ -94,7 +97,7 @@ function offsetOf(doc: Text, { line, column }: Place): number {
   return Math.min(from + column - 1, to);
 }
 
-/** A remark has only a beginning. The word there is underlined. */
+/** The server reports only a start position, so the word at that position is underlined. */
 function markOf(doc: Text, place: Place, { severity, text }: Remark): Diagnostic {
   const from = offsetOf(doc, place);
   const [word = ''] = /^\S*?(?=:?(?:\s|$))/.exec(doc.sliceString(from, doc.lineAt(from).to)) ?? [];

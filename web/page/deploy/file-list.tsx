@@ -1,4 +1,4 @@
-/** The files of the draft, and those that the stack still asks for. */
+/** Lists the files of the deploy draft, and the files that the Compose files refer to but that are still missing. */
 import { ArrowUp, File as FileIcon, FileCode, FileQuestionMark, FolderOpen, Plus, X } from 'lucide-preact';
 import { Button } from '../ui/button.js';
 import { Card } from '../ui/layout.js';
@@ -51,7 +51,7 @@ export function FileList() {
   );
 }
 
-/** `turn`: its place among several Compose files, or 0. */
+/** `mergeOrder`: the file's position among several Compose files, from 1. Otherwise 0. */
 function Row({ file, turn }: { file: DraftFile; turn: number }) {
   const { path, isCompose } = file;
   const isUnused = !draft.isChecking.value && draft.verdict.value?.checked?.used.includes(path) === false;

@@ -1,4 +1,4 @@
-/** The files of a deploy, and what becomes of those that a user adds. */
+/** The files of a deploy draft, and the rules for merging in the files that a user adds. */
 import { ORDINARY, OVERRIDES } from '../../../lib/compose-names.js';
 import { decodeText } from '../../../lib/decode-text.js';
 import { page as limits } from '../../../lib/limits/page.js';
@@ -7,10 +7,13 @@ import { bytesText } from '../ui/words.js';
 
 export interface DraftFile {
   path: string;
-  /** These are sent. They stay as they were chosen until the text is edited. */
+  /** The bytes that are uploaded. They stay exactly as picked until the user edits the text. */
   bytes: Uint8Array;
   content: ReturnType<typeof decodeText>;
-  /** The command would name it with -c. Other files are read only if one of these names them. */
+  /**
+   * Whether `swarm stack deploy` would get this file with -c. Other files are read only if a Compose file refers to
+   * them.
+   */
   isCompose: boolean;
 }
 
@@ -27,7 +30,7 @@ export const withText = (file: DraftFile, text: string): DraftFile => ({
   content: { text },
 });
 
-/** The file that a user pastes into. */
+/** The empty Compose file that a user pastes into. */
 export const BLANK = fileOf('compose.yml', new Uint8Array(), true);
 
 export const isBlank = ({ content, isCompose }: DraftFile): boolean =>
@@ -39,24 +42,32 @@ const baseName = (path: string): string => path.slice(path.lastIndexOf('/') + 1)
 
 const USUAL_NAMES: readonly string[] = [...ORDINARY, ...OVERRIDES];
 
-/** A guess, which the user can change. Programs have their own files in YAML, such as prometheus.yml. */
+/** A guess, which the user can override. Not every YAML file is a Compose file: prometheus.yml, for example, is not. */
 export const seemsCompose = ({ path, content }: DraftFile): boolean =>
   USUAL_NAMES.includes(path) || (isYaml(path) && 'text' in content && /^(services|include):/m.test(content.text));
 
-/** Returns those of the names in a folder that `swarm stack deploy` would read there without -c. */
+/**
+ * Given the file names in a folder, returns the Compose files that `swarm stack deploy` would read there without -c.
+ */
 export function usualIn(names: readonly string[]): string[] {
   const [main, override] = [ORDINARY, OVERRIDES].map((usual) => usual.find((name) => names.includes(name)));
   return main === undefined ? [] : [main, ...(override === undefined ? [] : [override])];
 }
 
-/** Browsers give files in no useful order. "shop.yml" comes before "shop.prod.yml". */
+/**
+ * Sorts Compose files so that overrides come last: "shop.yml" before "shop.prod.yml". Browsers return files in no
+ * useful order.
+ */
 function inReadingOrder(files: readonly DraftFile[]): DraftFile[] {
   const rank = ({ path }: DraftFile): number =>
     USUAL_NAMES.includes(path) ? USUAL_NAMES.indexOf(path) : USUAL_NAMES.length;
   return files.toSorted((a, b) => rank(a) - rank(b) || a.path.length - b.path.length || a.path.localeCompare(b.path));
 }
 
-/** Adds files of which only the names are known. One replaces the file of its name, in whatever folder that is. */
+/**
+ * Adds picked files, for which the browser gives only the name and no folder. A picked file replaces the existing file
+ * of the same name, whatever folder that file is in.
+ */
 export function withChosen(files: readonly DraftFile[], chosen: readonly DraftFile[], checked?: Checked): DraftFile[] {
   const isWanted = ({ path }: DraftFile): boolean =>
     checked?.wanted.some((one) => one.isRequired && baseName(one.path) === path) ?? false;
@@ -71,7 +82,10 @@ export function withChosen(files: readonly DraftFile[], chosen: readonly DraftFi
   return all;
 }
 
-/** Gives an unused "password.txt" the path "secrets/password.txt" if that is missing, and no other of this name is. */
+/**
+ * Moves unused files to the paths that the Compose files expect. For example, "password.txt" becomes
+ * "secrets/password.txt" if that is the only missing file of this name.
+ */
 export function withWantedPaths(files: readonly DraftFile[], { used, wanted }: Checked): readonly DraftFile[] {
   const moved = files.map((file) => {
     const [only, other] = wanted.filter(({ path, isRequired }) => isRequired && baseName(path) === file.path);
@@ -80,13 +94,13 @@ export function withWantedPaths(files: readonly DraftFile[], { used, wanted }: C
   return moved.some((file, index) => file !== files[index]) ? moved : files;
 }
 
-/** Swaps a Compose file with the one that is read before it. */
+/** Swaps a Compose file with the Compose file before it. */
 export function withEarlier(files: readonly DraftFile[], file: DraftFile): readonly DraftFile[] {
   const before = files.slice(0, files.indexOf(file)).findLast(({ isCompose }) => isCompose);
   return before ? files.map((one) => (one === before ? file : one === file ? before : one)) : files;
 }
 
-/** Returns why files of these sizes cannot be sent, or "". */
+/** Returns why files of these sizes exceed the upload limits, or "" if they do not. */
 export function whyTooMuch(sizes: readonly number[]): string {
   const { page_upload_bytes_max: bytes, page_upload_files_max: count } = limits;
   const advice = 'For more, use "swarm stack deploy"';
@@ -98,7 +112,7 @@ export function whyTooMuch(sizes: readonly number[]): string {
 }
 
 export function base64Of(bytes: Uint8Array): string {
-  const SLICE = 0x2000; // a call takes only so many arguments
+  const SLICE = 0x2000; // the number of arguments of a call is limited
   let binary = '';
   for (let at = 0; at < bytes.length; at += SLICE) binary += String.fromCharCode(...bytes.subarray(at, at + SLICE));
   return btoa(binary);

@@ -1,13 +1,16 @@
-/** A folder of the user's. Only the files that the stack names are ever read, so it may be a whole repository. */
+/**
+ * A folder that the user has picked or dropped. Only the files that the stack refers to are ever read, so the folder
+ * may be a whole repository.
+ */
 
 export interface Folder {
   name: string;
-  /** The names of the files at its top. */
+  /** The names of the files at the folder's top level. */
   top: string[];
   find(path: string): Promise<File | undefined>;
 }
 
-/** From a field that chooses a folder. It lists every file below it. */
+/** Takes the files of a folder input, which lists every file below the folder. */
 export function chosenFolder(files: readonly File[]): Folder {
   const [name = ''] = files[0]?.webkitRelativePath.split('/') ?? [];
   const byPath = new Map(files.map((file) => [file.webkitRelativePath.slice(name.length + 1), file]));
@@ -29,14 +32,14 @@ async function droppedFolder(folder: FileSystemDirectoryEntry): Promise<Folder> 
   const find = (path: string): Promise<File | undefined> =>
     new Promise((resolve) => {
       const lacks = (): void => resolve(undefined);
-      // A browser would take the top of the drop for the root.
+      // The browser would resolve such a path against the top of the dropped items, as if that were the root directory.
       if (/^(\/|\.\.\/)/.test(path)) return lacks();
       folder.getFile(path, {}, (entry) => (entry as FileSystemFileEntry).file(resolve, lacks), lacks);
     });
   return { name: folder.name, top, find };
 }
 
-/** Call it while the event is handled: afterwards, its items are empty. */
+/** Must be called synchronously in the drop event's handler. Afterwards, the browser empties `items`. */
 export async function dropped({ items }: DataTransfer): Promise<{ files: File[]; folders: Folder[] }> {
   const all = [...items].map((item) => ({ entry: item.webkitGetAsEntry(), file: item.getAsFile() }));
   const folders = all.flatMap(({ entry }) => (entry?.isDirectory ? [entry as FileSystemDirectoryEntry] : []));

@@ -1,4 +1,7 @@
-/** Reads the files and folders that a user offers into the draft. What is too large is refused before it is read. */
+/**
+ * Imports the files and folders that a user drops or picks into the deploy draft. Files that exceed the upload limits
+ * are rejected before they are read.
+ */
 import { batch } from '@preact/signals';
 import type { Checked } from '../../protocol/deploy.js';
 import * as draft from './draft.js';
@@ -7,7 +10,10 @@ import type { Folder } from './folder.js';
 
 type Offer = readonly [path: string, file: File];
 
-/** Returns nothing, and says why, if they do not fit beside `kept` or cannot be read. */
+/**
+ * If the candidates exceed the limits together with the `existing` files, or cannot be read, sets `draft.importError`
+ * and returns no files.
+ */
 async function read(offers: readonly Offer[], kept: readonly DraftFile[]): Promise<DraftFile[]> {
   const others = kept.filter(({ path }) => !offers.some(([offered]) => offered === path));
   const why = whyTooMuch([...others.map(({ bytes }) => bytes.length), ...offers.map(([, { size }]) => size)]);
@@ -31,14 +37,14 @@ async function offersIn(folder: Folder, paths: readonly string[]): Promise<Offer
   return found.filter((offer): offer is Offer => offer[1] !== undefined);
 }
 
-/** The usual names count first, and otherwise the Compose file with the shortest name. */
+/** Prefers the default names, such as compose.yml. Otherwise takes the Compose file with the shortest name. */
 async function composeFilesOf(folder: Folder): Promise<DraftFile[]> {
   const usual = usualIn(folder.top);
   const found = await read(await offersIn(folder, usual.length > 0 ? usual : folder.top.filter(isYaml)), []);
   return withChosen([], found.filter(seemsCompose)).slice(0, Math.max(1, usual.length));
 }
 
-/** A folder with a Compose file replaces the files of the draft, if nothing comes with it. */
+/** A single folder that contains a Compose file replaces the draft's files. In all other cases, the files are added. */
 export async function take(chosen: readonly File[], folders: readonly Folder[] = []): Promise<void> {
   draft.refusal.value = '';
   const [only] = chosen.length === 0 && folders.length === 1 ? folders : [];
@@ -60,13 +66,16 @@ async function append(offers: readonly Offer[]): Promise<void> {
   if (added.length > 0) draft.files.value = [...others, ...added];
 }
 
-/** Takes a file under the path that the stack has asked for, whatever its own name is. */
+/** Imports a file under the path that the stack refers to, regardless of the file's own name. */
 export function takeAs(path: string, file: File): Promise<void> {
   draft.refusal.value = '';
   return append([[path, file]]);
 }
 
-/** Looks for the missing files in the folders. One may be the stack's own folder, or a folder within that. */
+/**
+ * Searches the user's folders for the files that the server reports as missing. Each folder may be the stack's own
+ * folder, or a subfolder of it.
+ */
 export async function complete({ wanted }: Checked): Promise<void> {
   const offers: Offer[] = [];
   for (const { path } of wanted) {

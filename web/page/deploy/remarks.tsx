@@ -1,4 +1,4 @@
-/** What the server has found in the files. */
+/** Lists the errors and warnings that the server has found in the files of the deploy draft. */
 import type { Checked, Remark } from '../../protocol/deploy.js';
 import { Button } from '../ui/button.js';
 import { Status, ToneIcon } from '../ui/status.js';

@@ -1,4 +1,7 @@
-/** The dialog of a deploy: its plan, its steps, and then its progress to the end. */
+/**
+ * The dialog of a deploy. It shows the plan, then the steps while the deploy is submitted, and then the rollout's
+ * progress.
+ */
 import { signal } from '@preact/signals';
 import { Rocket } from 'lucide-preact';
 import { useEffect, useMemo } from 'preact/hooks';

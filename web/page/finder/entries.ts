@@ -1,4 +1,4 @@
-/** All that can be found. */
+/** The entries of the finder (the Ctrl-K command palette): views, cluster objects and actions. */
 import { Boxes, Globe, HardDrive, Layers, Network, ScrollText, Server, Zap, type LucideIcon } from 'lucide-preact';
 import { naturalOrder } from '../../../lib/human.js';
 import type { Action } from '../../protocol/actions.js';
@@ -24,12 +24,13 @@ const link = (text: string, kind: string, icon: LucideIcon, address: string): En
   icon,
   choose: () => go(address),
 });
+/** Returns no entry if the user's role does not allow the action. */
 const action = (text: string, what: Action): Entry[] =>
   isOffered(what) ? [{ text: `${text}…`, kind: 'Action', icon: Zap, choose: () => (proposed.value = what) }] : [];
 
 const byName = (a: { name: string }, b: { name: string }): number => naturalOrder(a.name, b.name);
 
-/** Views and objects come before actions, so that a name and Enter only ever opens a view. */
+/** Views and objects come before actions, so that typing a name and pressing Enter opens a view and never an action. */
 export function entriesWith(networks: readonly NetworkSummary[], volumes: readonly VolumeSummary[]): Entry[] {
   const [allServices, allNodes] = [services.all().sort(byName), nodes.all().sort(byName)];
   const stacks = [...new Set(allServices.map(({ stack }) => stack))].filter(Boolean);

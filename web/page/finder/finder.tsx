@@ -1,4 +1,7 @@
-/** Ctrl-K finds any view, object or action. It follows the combobox pattern of ARIA. */
+/**
+ * The finder: a command palette that opens with Ctrl-K, and searches views, objects and actions. It follows ARIA's
+ * combobox pattern.
+ */
 import './finder.css';
 import { Search } from 'lucide-preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
@@ -16,7 +19,7 @@ const close = (): void => void (isFinding.value = false);
 export function FinderHost() {
   useEffect(() => {
     const onKey = (event: KeyboardEvent): void => {
-      // A terminal and an editor have their own use for the key.
+      // The terminal and the editor use Ctrl-K themselves.
       if (event.key !== 'k' || !(event.ctrlKey || event.metaKey) || event.defaultPrevented) return;
       event.preventDefault();
       isFinding.value = !isFinding.value;
@@ -32,7 +35,7 @@ function Finder() {
   const [active, setActive] = useState(0);
   const networks = useAnswer('networks', {}).data;
   const volumes = useAnswer('volumes', {}).data;
-  // The list does not follow the cluster, so that no entry moves just before Enter.
+  // The entries are not updated when the cluster changes, so that none moves just before the user presses Enter.
   const entries = useMemo(() => entriesWith(networks ?? [], volumes ?? []), [!networks, !volumes]);
   const found = useMemo(() => ranked(entries, query).slice(0, SHOWN_MAX), [entries, query]);
   useEffect(() => document.getElementById(`found-${active}`)?.scrollIntoView({ block: 'nearest' }), [active, query]);

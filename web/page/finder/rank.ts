@@ -1,6 +1,6 @@
-/** Which entries fit what the user has typed, the best first. */
+/** Filters the finder's entries by the user's query, and sorts the best matches first. */
 
-/** Lower is better. Undefined: a word does not occur. */
+/** A lower score is better. Returns undefined if one of the words does not occur in the text. */
 function scoreOf(words: readonly string[], text: string): number | undefined {
   let score = 0;
   for (const word of words) {
@@ -13,7 +13,7 @@ function scoreOf(words: readonly string[], text: string): number | undefined {
   return score;
 }
 
-/** Entries that fit equally well keep their order. */
+/** Entries with equal scores keep their order. */
 export function ranked<Entry extends { text: string }>(entries: readonly Entry[], query: string): Entry[] {
   const words = query.toLowerCase().split(/\s+/).filter(Boolean);
   return entries

@@ -1,4 +1,4 @@
-/** How views ask the server: once, or for as long as they are shown. */
+/** Helpers with which views call the server, and keep the call open across lost connections. */
 import { effect, untracked } from '@preact/signals';
 import { useEffect, useState } from 'preact/hooks';
 import type { Cancel, Millis } from '../../../lib/clock.js';
@@ -10,13 +10,13 @@ import { clock } from './time.js';
 const RETRY: Millis = 2_000;
 
 export interface Following<Item> extends Handlers<Item> {
-  /** Whether to call again after a failure. Default: if it is passing. */
+  /** Whether to retry after a failure. By default, only transient failures (`isPassing`) are retried. */
   retries?: (failure: Failure) => boolean;
 }
 
 /**
- * Makes a call, and makes it again after a lost connection or a passing failure. `request` is asked each time, so it can
- * continue from where the last call ended.
+ * Makes a call, and retries it after a lost connection or a transient failure. `getRequest` is called for each attempt,
+ * so that a retry can resume where the last attempt ended.
  */
 export function follow<Name extends CallName>(
   name: Name,
@@ -43,15 +43,19 @@ export function follow<Name extends CallName>(
   });
 }
 
-/** Neither is set while the first answer is awaited. With both, `data` is the last answer before the failure. */
+/**
+ * Neither field is set while the first response is pending. If both are set, `data` is the last response before the
+ * failure.
+ */
 export interface CallState<Item> {
   data?: Item;
   failure?: Failure;
 }
 
 /**
- * Returns the latest item of a call. A null request makes none. An object that is not found is asked for again, since it
- * may be created. With `keep`, the answer to the last request stays until the new one is answered.
+ * Keeps a call open while the component is mounted, and returns its latest item. A null request makes no call.
+ * NOT_FOUND is retried, since the object may still be created. With `keep`, the response to the previous request is
+ * returned until the new request has one.
  */
 export function useAnswer<Name extends CallName>(
   name: Name,

@@ -1,4 +1,7 @@
-/** The tab's one connection to the server. It signs in, carries all calls, and comes back by itself. */
+/**
+ * The tab's single WebSocket connection to the server. It signs in, multiplexes all calls, and reconnects
+ * automatically.
+ */
 import { signal } from '@preact/signals';
 import type { Cancel, Millis } from '../../../lib/clock.js';
 import type { CallName, InputOf, ItemOf, RequestOf } from '../../protocol/calls.js';
@@ -19,13 +22,13 @@ import { check, onOtherToken, redeem, signOut, storedToken, takeLinkToken } from
 
 export type Status =
   | { is: 'connecting' | 'open' }
-  /** `since`: when the server was last heard. Null: never. */
+  /** `since`: when the last message from the server arrived, or null if none has. */
   | { is: 'lost'; since: Millis | null; why: string }
-  /** `why` is "" if there was no sign-in, or the user has ended it. */
+  /** `why` is "" if the user has never signed in, or has signed out. */
   | { is: 'signed-out'; why: string };
 
 export const status = signal<Status>({ is: 'connecting' });
-/** Stays while the connection is lost. */
+/** The signed-in user and the server, from the server's hello message. It is kept while the connection is lost. */
 export const session = signal<Hello | undefined>(undefined);
 export const hasRole = (needed: Role): boolean => allows(session.value?.role ?? 'view', needed);
 
@@ -41,7 +44,7 @@ export interface OpenCall<Input> {
 }
 
 export const LOST: Failure = { code: 'UNREACHABLE', message: 'the connection to the server is lost', isPassing: true };
-/** A server that is silent for this long is gone, although no packet has said so. */
+/** If the server is silent for this long, the connection counts as lost, even if the socket reports no error. */
 const SILENCE_MAX: Millis = 4 * HEARTBEAT_MS;
 const PAUSES: readonly Millis[] = [100, 500, 1_000, 2_000];
 
@@ -50,10 +53,11 @@ let socket: WebSocket | undefined;
 let lastId = 0;
 let failures = 0;
 let heardAt: Millis | null = null;
+/** The one-time token of the sign-in link that opened this tab, until it has been redeemed. */
 let linkToken: string | undefined;
-/** The watch for silence, or the pause before the next attempt. */
+/** Cancels the silence timeout, or the delay before the next connection attempt. */
 let cancelTimer: Cancel | undefined;
-/** An attempt that has waited for an answer gives way to a newer one. */
+/** The number of the latest connection attempt. An attempt gives up after an `await` if a newer one has started. */
 let attempts = 0;
 
 export function start(): void {
@@ -66,7 +70,7 @@ export function start(): void {
   restart();
 }
 
-/** Makes a call. Without a connection, it ends with LOST. */
+/** Starts a call. Without a connection, the call fails with CONNECTION_LOST. */
 export function open<Name extends CallName>(
   name: Name,
   request: RequestOf<Name>,
@@ -82,7 +86,7 @@ export function open<Name extends CallName>(
   };
 }
 
-/** Returns why it has failed, if it has. */
+/** Signs the user out. Returns an error message on failure. */
 export async function endSignIn(): Promise<string | undefined> {
   const answer = await signOut(storedToken() ?? '');
   if (answer.is === 'failed') return answer.why;
@@ -115,7 +119,7 @@ async function connect(): Promise<void> {
   cancelTimer = clock.after(SILENCE_MAX, onBreak);
 }
 
-/** A browser does not tell why a WebSocket has failed, so another request asks whether the sign-in still holds. */
+/** Browsers do not report why a WebSocket has failed, so an HTTP request checks whether the sign-in is still valid. */
 async function recover(token: string, refusal: string): Promise<void> {
   const attempt = disconnect();
   const answer = await check(token);
@@ -134,7 +138,7 @@ function leave(why: string): void {
   status.value = { is: 'signed-out', why };
 }
 
-/** Returns the number of the attempt that may follow. */
+/** Closes the socket and fails all open calls. Returns the number of the next connection attempt. */
 function disconnect(): number {
   cancelTimer?.();
   if (socket) socket.onclose = socket.onmessage = null;

@@ -1,14 +1,16 @@
 import { signal, type Signal } from '@preact/signals';
 import type { TableChange } from '../../protocol/picture.js';
 
-/** Rows by id. What reads some of them is drawn again when one of those changes. */
+/**
+ * A table of rows by id, with secondary indexes ("groups"). A component that reads rows re-renders when they change.
+ */
 export class Table<Row extends { id: string }> {
   readonly #rows = new Map<string, Row>();
   readonly #groups = new Map<string, Group<Row>>();
   readonly #keysOf: (row: Row) => string[];
   readonly #version = signal(0);
 
-  /** `keysOf` names the groups that a row belongs to. */
+  /** `getGroupKeys` returns the keys of the groups that a row belongs to. */
   constructor(keysOf: (row: Row) => string[] = () => []) {
     this.#keysOf = keysOf;
   }
@@ -22,14 +24,14 @@ export class Table<Row extends { id: string }> {
   get(id: string): Row | undefined {
     return this.#watched().get(id);
   }
-  /** Unlike the other methods, this one does not wake its reader for rows of other groups. */
+  /** Unlike the other methods, this one subscribes the caller only to changes of this group. */
   group(key: string): Row[] {
     const group = this.#groups.get(key);
     void (group?.version ?? this.#version).value;
     return [...(group?.rows.values() ?? [])];
   }
 
-  /** Call it within a batch. */
+  /** Must be called within a signal `batch`. With `isWhole`, the change replaces all rows. */
   apply({ put, remove }: TableChange<Row>, isWhole: boolean): void {
     for (const id of isWhole ? [...this.#rows.keys()] : remove) this.#remove(id);
     for (const row of put) {
@@ -56,6 +58,7 @@ export class Table<Row extends { id: string }> {
     }
   }
 
+  /** Returns all rows, and subscribes the caller to every change. */
   #watched(): ReadonlyMap<string, Row> {
     void this.#version.value;
     return this.#rows;

@@ -1,4 +1,4 @@
-/** The time by the server's clock, since that of a phone or a laptop may be wrong. */
+/** The current time by the server's clock, since the clock of a phone or a laptop may be wrong. */
 import { signal } from '@preact/signals';
 import { SystemClock, type Millis } from '../../../lib/clock.js';
 
@@ -8,7 +8,7 @@ let offset: Millis = 0;
 
 export const serverTime = (): Millis => clock.now() + offset;
 
-/** What reads it is drawn again every second. */
+/** Updated every second, so a component that reads it re-renders every second. */
 export const now = signal(serverTime());
 
 export function setServerTime(time: Millis): void {

@@ -1,4 +1,7 @@
-/** The token of this browser. It is in the origin's storage, since cookies would also go to other ports of the host. */
+/**
+ * Manages this browser's sign-in token. The token is kept in localStorage, since a cookie would also be sent to other
+ * ports of the host.
+ */
 import { SIGN_IN_PATH, type SignedIn } from '../../protocol/messages.js';
 
 const KEY = 'swarm-ts.token';
@@ -10,14 +13,14 @@ export function onOtherToken(listener: () => void): void {
   addEventListener('storage', ({ key }) => key === KEY && listener());
 }
 
-/** Returns the token of the link that has opened the page, and removes it from the address. */
+/** Returns the one-time token of the sign-in link that opened this tab, and removes it from the URL. */
 export function takeLinkToken(): string | undefined {
   const token = /^#token=([\w-]+)/.exec(location.hash)?.[1];
   if (token !== undefined) history.replaceState(history.state, '', location.pathname + location.search);
   return token;
 }
 
-/** `refused`: the server knows that the token is no good. `failed`: it cannot tell at present. */
+/** `refused`: the server has rejected the token. `failed`: the token cannot be checked right now. */
 export type SignInResult = { is: 'accepted' } | { is: 'refused' | 'failed'; why: string };
 
 export const redeem = (linkToken: string): Promise<SignInResult> =>
@@ -38,7 +41,7 @@ async function ask(method: string, token: string, read?: (response: Response) =>
     const headers = { authorization: `Bearer ${token}` };
     const response = await fetch(SIGN_IN_PATH, { method, headers, signal: AbortSignal.timeout(TIMEOUT_MS) });
     if (response.ok) return (await read?.(response), { is: 'accepted' });
-    // A proxy's error page is no sentence.
+    // Our server sends its errors as plain text. A proxy's error page is not fit to be shown as a message.
     const isOwn = response.headers.get('content-type')?.startsWith('text/plain');
     const why = isOwn ? (await response.text()).trim() : `a proxy has answered with status ${response.status}`;
     return { is: response.status === 401 ? 'refused' : 'failed', why };

@@ -1,13 +1,13 @@
-/** Colours become classes, and all other characters that would act become visible. */
+/** Converts the ANSI colour codes in a log line to CSS classes, and escapes all other control characters. */
 import { COLOUR_CODE, stripColours } from '../../../lib/ansi.js';
 
 export interface Span {
   text: string;
-  /** Classes of logs.css. */
+  /** CSS classes from logs.css. */
   style: string;
 }
 
-/** Control characters but the tab, line separators, and the marks that turn text around. */
+/** Matches control characters except the tab, line separators, and bidirectional text overrides. */
 const ACTIVE = /[^\P{Cc}\t]|[\u2028-\u202e\u2066-\u2069]/gu;
 
 const HUES = ['', 'red', 'green', 'yellow', 'blue', 'magenta', 'cyan', ''];
@@ -29,10 +29,10 @@ export function spansOf(raw: string): Span[] {
   return spans;
 }
 
-/** Returns the texts of the spans. */
+/** Returns the text without colours. It equals the concatenated texts of `parseAnsiSpans`. */
 export const plainOf = (raw: string): string => visible(stripColours(raw));
 
-/** Backgrounds are ignored, since the text must stay readable in both themes. */
+/** Applies SGR codes to `style`. Background colours are ignored, since the text must stay readable in both themes. */
 function apply(codes: number[], style: Map<string, string>): void {
   for (let code = codes.shift(); code !== undefined; code = codes.shift()) {
     const flag = FLAGS[code];
@@ -48,7 +48,7 @@ function apply(codes: number[], style: Map<string, string>): void {
   }
 }
 
-/** The 256 colours are 16 named ones, a cube of 6 × 6 × 6, and greys. */
+/** The 256-colour palette consists of 16 named colours, a 6 × 6 × 6 colour cube, and greys. */
 function hueOfIndex(index: number): string {
   if (index < 16) return HUES[index % 8] ?? '';
   return index < 232 ? hueOf([36, 6, 1].map((unit) => Math.floor((index - 16) / unit) % 6)) : 'dim';

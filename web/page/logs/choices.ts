@@ -1,4 +1,4 @@
-/** What the user has chosen. The address holds all of it. */
+/** The options of the log view. All of them are stored in the URL. */
 import { param, setParams } from '../address.js';
 import type { Written } from './query.js';
 

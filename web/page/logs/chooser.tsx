@@ -1,4 +1,7 @@
-/** The view without a source: all services by stack. Those that need attention come first, and removed ones last. */
+/**
+ * The Logs view before a source is selected: lists all services by stack. Services that need attention come first, and
+ * removed services last.
+ */
 import { ScrollText } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { groupBy } from '../../../lib/group-by.js';
@@ -86,7 +89,7 @@ const Links = ({ list }: { list: readonly ServiceSummary[] }) => (
   </ul>
 );
 
-/** A stack is listed if none of its services is left. */
+/** Also links to each stack that has no services left. */
 function Removed({ list }: { list: readonly RemovedService[] }) {
   const present = new Set(services.all().map(({ stack }) => stack));
   const stacks = [...groupBy(list, ({ stack }) => stack)].flatMap(([stack, [last]]) =>

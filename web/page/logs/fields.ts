@@ -1,12 +1,12 @@
-/** Lines that are JSON objects. */
+/** Parses log lines that are JSON objects into their top-level fields. */
 
 export type Field = readonly [key: string, value: string];
 
 const TOKEN = /"(?:[^"\\]|\\.)*"|[^"]/gs;
 
 /**
- * Returns the fields in their order, or undefined for another line. Values other than strings stay as they were
- * written, since JSON.parse would round long ids.
+ * Returns the fields in their written order, or undefined if the line is not a JSON object. Values other than strings
+ * are kept as written, since JSON.parse would round long numeric ids.
  */
 export function fieldsOf(text: string): Field[] | undefined {
   if (!isObject(text)) return undefined;
@@ -38,7 +38,7 @@ export const LEVEL_KEYS = ['level', 'lvl', 'severity', 'levelname', 'log.level',
 const MESSAGE_KEYS = ['msg', 'message', 'Message', 'event', '@m'];
 const TIME_KEYS = ['time', 'timestamp', 'ts', '@timestamp', '@t'];
 
-/** Returns the message, and the fields that a row does not show anyway. */
+/** Returns the message, and the other fields without the time and the level, which the row already shows. */
 export function summaryOf(fields: readonly Field[], hasLevel: boolean): { message: string; others: Field[] } {
   const [message, time, level] = [MESSAGE_KEYS, TIME_KEYS, hasLevel ? LEVEL_KEYS : []].map((keys) =>
     keys.map((wanted) => fields.find(([key]) => key === wanted)).find(Boolean),

@@ -1,4 +1,4 @@
-/** Finds the level of a line in the forms that common loggers write. */
+/** Detects the level of a log line, in the formats that common loggers write. */
 import { LEVEL_KEYS } from './fields.js';
 
 export type Level = 'error' | 'warn' | 'info' | 'debug';
@@ -14,10 +14,10 @@ const LEVELS = new Map(
 );
 const WORD = [...LEVELS.keys()].filter((word) => word.length > 1).join('|');
 
-/** A level stands near the beginning. Later, the word is more likely a part of the message. */
+/** Only this many characters are searched for a level. Further on, such a word is more likely part of the message. */
 const HEAD_LENGTH = 120;
 
-/** The first group of each is the level. The first that fits decides. */
+/** In each pattern, the first capture group is the level. The first pattern that matches decides. */
 const FORMS = [
   /(?:^|\s)(?:level|lvl|severity)="?(\w+)/,
   /^([IWEF])\d{4} \d\d:/, // glog
@@ -37,7 +37,7 @@ export function levelOf(text: string): Level | undefined {
   return CRASH.test(head) ? 'error' : undefined;
 }
 
-/** Goes by the status alone, since visitors write the rest of the line. */
+/** For a line of the proxy's access log. Uses only the HTTP status, since clients control the rest of the line. */
 export function levelOfRequest(text: string): Level | undefined {
   const status = Number(text.split(' ')[3]);
   return status >= 500 ? 'error' : status >= 400 ? 'warn' : undefined;
@@ -48,7 +48,8 @@ function levelOfObject(text: string): Level | undefined {
     const object = JSON.parse(text) as Record<string, unknown>;
     const value = LEVEL_KEYS.map((key) => object[key]).find((each) => each !== undefined);
     if (typeof value === 'string') return LEVELS.get(value.toLowerCase());
-    // The numbers of pino and bunyan. Lower ones are those of other loggers, which count in both directions.
+    // The numeric levels of pino and bunyan. Lower numbers come from other loggers, which differ in whether low means
+    // severe.
     if (typeof value !== 'number' || value < 10 || value > 60) return undefined;
     return value >= 50 ? 'error' : value >= 40 ? 'warn' : value >= 30 ? 'info' : 'debug';
   } catch {

@@ -1,4 +1,7 @@
-/** The part of a log that a tab has: all entries between two positions. */
+/**
+ * The buffer that holds a tab's part of a log: all entries between two positions. A position is a timestamp with a
+ * tie-breaker, and sorts as text.
+ */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { byPosition, timeOf, type LogEntry, type LogTask, type Position } from '../../protocol/logs.js';
 import { plainOf } from './ansi.js';
@@ -7,8 +10,9 @@ import { levelOf, levelOfRequest, type Level } from './levels.js';
 export const LINES_MAX = 50_000;
 const CHARACTERS_MAX = 24 * 1024 * 1024;
 
+/** The task that wrote a line. */
 export interface Origin extends LogTask {
-  /** Of the tokens --series-N. */
+  /** Selects the task's colour: the N of the CSS variable --series-N. */
   series: number;
 }
 
@@ -17,12 +21,12 @@ export interface Line {
   at: Position;
   time: Millis;
   entry: LogEntry;
-  /** An event has none. */
+  /** Undefined for a timeline event. */
   origin: Origin | undefined;
-  /** As it is shown. */
+  /** The displayed text, without colour codes. */
   text: string;
   level: Level | undefined;
-  /** It looks like the rest of the line before, as in a stack trace. */
+  /** Whether the line looks like a continuation of the previous line, as in a stack trace. */
   isIndented: boolean;
 }
 
@@ -46,17 +50,20 @@ export function lineOf(entry: LogEntry, origin: Origin | undefined): Line {
 }
 
 export class Lines {
-  /** Sorted. */
+  /** Sorted by position. */
   all: Line[] = [];
-  /** The first position that belongs to it. Null: the log's beginning. */
+  /** The start of the buffered range, inclusive. Null: the beginning of the log. */
   start: Position | null = null;
-  /** The first position that no longer does. Null: the present. */
+  /** The end of the buffered range, exclusive. Null: the range reaches the present. */
   end: Position | null = null;
-  /** Whether lines had to make room for others. */
+  /** Whether lines were evicted to make room for others. */
   hasOverflowed = false;
   #characters = 0;
 
-  /** Takes sorted lines, and returns how many were new. If there is no room, it drops some at the side `dropAt`. */
+  /**
+   * Merges sorted lines into the buffer, and returns how many were new. On overflow, evicts lines from the side
+   * `dropAt`.
+   */
   add(lines: readonly Line[], dropAt: 'start' | 'end'): number {
     const inside = lines.filter(({ at }) => at >= (this.start ?? '') && (this.end === null || at < this.end));
     const first = inside[0];
@@ -70,7 +77,7 @@ export class Lines {
     return fresh.length;
   }
 
-  /** Returns the last line of each task. */
+  /** Returns the position of each task's last line. */
   known(): { task: string; at: Position }[] {
     const last = new Map<string, Position>();
     for (const { origin, at } of this.all) if (origin) last.set(origin.id, at);

@@ -1,4 +1,7 @@
-/** Draws only the rows that are in sight. Unless it is paused, it stays at the end. */
+/**
+ * The virtualized list of log rows: only visible rows are rendered. Unless it is paused, the list stays scrolled to the
+ * end.
+ */
 import {
   defaultRangeExtractor,
   elementScroll,
@@ -19,9 +22,9 @@ import { Row } from './row.js';
 import type { Rows } from './rows.js';
 import type { Search } from './search.js';
 
-/** In pixels, as in logs.css: a row of one line, and the room for `before` and `after`. */
+/** In pixels, matching logs.css: the height of a one-line row, and of the space for `before` and `after`. */
 const [ROW_HEIGHT, EDGE_HEIGHT] = [22, 52];
-/** This near the end counts as being there. */
+/** A scroll position within this many pixels of the end counts as being at the end. */
 const END_SLACK = 4;
 const OVERSCAN = 12;
 const MEASUREMENTS_MAX = 20_000;
@@ -30,11 +33,11 @@ const NAME_WIDTH_MAX = 24;
 interface ListProps {
   rows: Rows;
   search: Search | undefined;
-  /** It opens at the first row from here on, and marks it. */
+  /** The list opens at the first row at or after this position, and highlights that row. */
   at: Position | null;
   isPaused: boolean;
   onPause: () => void;
-  /** The user has scrolled to the end. */
+  /** Called when the user has scrolled to the end. */
   onEnd: () => void;
   before: ComponentChildren;
   after: ComponentChildren;
@@ -63,7 +66,7 @@ export function List({ rows, search, at, isPaused, onPause, onEnd, before, after
   }, []);
   useLayoutEffect(() => {
     if (isPaused || !scroller.current) return;
-    if (list.itemSizeCache.size > MEASUREMENTS_MAX) list.measure(); // it never forgets a row by itself
+    if (list.itemSizeCache.size > MEASUREMENTS_MAX) list.measure(); // the cache never evicts by itself
     scroller.current.scrollTop = scroller.current.scrollHeight;
     lastTop.current = scroller.current.scrollTop;
   });
@@ -82,7 +85,7 @@ export function List({ rows, search, at, isPaused, onPause, onEnd, before, after
 
   const hasDates = heads[0] !== undefined && dateText(heads[0].time) !== dateText(serverTime());
   const items = list.getVirtualItems();
-  // The column only grows, so that the text does not jump while one scrolls.
+  // The name column only grows, so that the text does not jump during scrolling.
   for (const { index } of items)
     nameWidth.current = Math.min(NAME_WIDTH_MAX, Math.max(nameWidth.current, heads[index]?.origin?.name.length ?? 0));
   return (
@@ -130,7 +133,10 @@ export function List({ rows, search, at, isPaused, onPause, onEnd, before, after
   );
 }
 
-/** The virtualizer learns of a new end one frame late, and in a busy log, that frame would be empty. */
+/**
+ * Returns the indexes of the last screenful of rows. The virtualizer sees a new scroll position one frame late, and in
+ * a busy log, that frame would be empty.
+ */
 function lastRows({ count }: Range): number[] {
   const length = Math.min(count, Math.ceil(innerHeight / ROW_HEIGHT) + OVERSCAN);
   return Array.from({ length }, (_, index) => count - length + index);
@@ -140,8 +146,8 @@ type Options = VirtualizerOptions<HTMLDivElement, HTMLDivElement>;
 const FIXED = {
   estimateSize: () => ROW_HEIGHT,
   overscan: OVERSCAN,
-  anchorTo: 'end', // the rows in sight stay there when others come or go
-  scrollEndThreshold: -1, // otherwise a row that is opened at the end would scroll, which ends the pause
+  anchorTo: 'end', // keeps the visible rows in place when others are added or removed
+  scrollEndThreshold: -1, // otherwise expanding a row at the end would scroll, which ends the pause
   scrollToFn: elementScroll,
   observeElementRect,
   observeElementOffset,

@@ -1,3 +1,4 @@
+/** The Logs view. It shows and searches the merged log of the task, service or stack that the URL selects. */
 import './logs.css';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { Millis } from '../../../lib/clock.js';
@@ -31,7 +32,7 @@ const server: LogServer = {
 
 const NOTICES_MAX = 2;
 
-/** Each search makes all nodes read, so it waits until the user pauses. */
+/** Each search makes all nodes read their logs, so it starts only when the user stops typing. */
 const TYPING_PAUSE: Millis = 400;
 
 export function LogsView() {
@@ -46,7 +47,7 @@ function Log({ source }: { source: LogSource }) {
   const wanted = written();
   const [text, setText] = useState(wanted.text);
   useEffect(() => clock.after(TYPING_PAUSE, () => setText(wanted.text)), [wanted.text]);
-  // Without a text, there is nothing to wait for. So a link from a match to its surroundings asks only once.
+  // An empty search text applies without the debounce, so a link from a match to its context sends only one request.
   const chosen = { ...wanted, text: wanted.text && text };
   const key = JSON.stringify([chosen, starts]);
   const { reader, at, problem } = useMemo(() => {
@@ -121,6 +122,7 @@ function Actions({ source, subject }: { source: LogSource; subject: LogSubject }
   );
 }
 
+/** Shows why lines are missing. Reloads the log automatically when a node comes back up. */
 function Notices({ reader, onRetry }: { reader: Reader; onRetry: () => void }) {
   const notices = reader.notices.value;
   const failure = reader.failure.value;
@@ -130,7 +132,7 @@ function Notices({ reader, onRetry }: { reader: Reader; onRetry: () => void }) {
     if (nodesUp !== undefined && lastUp !== undefined && nodesUp > lastUp && !reader.isPaused.peek()) onRetry();
     setLastUp(nodesUp);
   }, [nodesUp]);
-  // The page's banner reports a lost connection.
+  // A lost connection is left out here, since the global banner reports it.
   const texts = [
     ...(failure && failure !== LOST && reader.subject.value ? [`the log cannot be read now: ${failure.message}`] : []),
     ...notices,

@@ -1,4 +1,4 @@
-/** The matches over time. A click, a drag or Enter narrows the range. */
+/** A histogram of the matching log lines over time. Clicking, dragging or pressing Enter narrows the time range. */
 import { useSignal } from '@preact/signals';
 import { rfc3339, SECOND, type Millis } from '../../../lib/clock.js';
 import type { LogCounts, LogQuery } from '../../protocol/logs.js';
@@ -45,7 +45,7 @@ function Bars({ answer: { from, to, counts, gaps, isComplete }, noun }: { answer
   const filled = counts.flatMap((count, index) => (count > 0 ? index : []));
   const current = pointed ?? filled.at(-1) ?? last;
   const point = (index = current): void => void (cursor.value = timeOfBar(index + 0.5));
-  // Keys skip empty bars, and a finger may miss a lonely one.
+  // The arrow keys skip empty bars. A tap snaps to a nearby non-empty bar, since a finger may miss a narrow one.
   const nearest = (index: number): number =>
     filled.toSorted((a, b) => Math.abs(a - index) - Math.abs(b - index)).find((each) => Math.abs(each - index) <= 2) ??
     index;

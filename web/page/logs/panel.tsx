@@ -1,4 +1,4 @@
-/** The lines of a reader, with their filters above and their state below. */
+/** The panel of the log view: the filters at the top, the log lines, and a status bar at the bottom. */
 import { ArrowDown, Pause, Play, ScrollText, SearchX } from 'lucide-preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { isSearch, type Direction, type LogQuery, type Position } from '../../protocol/logs.js';
@@ -23,13 +23,13 @@ import { KindChoice, SearchField, Switches } from './toolbar.js';
 
 interface PanelProps {
   reader: Reader;
-  /** Differs for each reader. The controls outlast one, so they keep the focus. */
+  /** Unique for each reader. The controls are not remounted with a new reader, so that they keep the focus. */
   readerKey: string;
   at: Position | null;
-  /** The user has typed what the reader does not search yet. */
+  /** Whether the user has typed a search text that the reader does not use yet. */
   isBehind: boolean;
   onSearch: () => void;
-  /** Goes to the latest lines, from a part of the log that does not reach them. */
+  /** Jumps to the latest lines when the loaded part of the log does not reach them. */
   onRestart: () => void;
 }
 
@@ -121,7 +121,7 @@ function Body({ reader, rows, at }: { reader: Reader; rows: Rows; at: Position |
 
 const countOfLines = (lines: readonly Line[]): number => lines.filter(({ origin }) => origin !== undefined).length;
 
-/** `shown`: what a filter of levels has left. */
+/** `shown`: the rows that pass the level filter, if there is such a filter. */
 function Loaded({ reader: { lines }, shown }: { reader: Reader; shown: Rows | undefined }) {
   const [first] = lines.all;
   const found = shown && countOfLines(shown.heads);

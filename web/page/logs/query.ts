@@ -1,23 +1,24 @@
-/** From what the user has written to what the nodes are asked. Pure. */
+/** Converts the user's input in the log view to the query that is sent to the nodes. Pure. */
 import { rfc3339, type Millis } from '../../../lib/clock.js';
 import { momentOf, spanOf } from '../../../lib/moment.js';
 import { stampAt, stampOf } from '../../../lib/log-stamp.js';
 import type { LogQuery, LogSource, Position } from '../../protocol/logs.js';
 import type { Range } from '../charts/period.js';
 
-/** `since` and `until` are times as the commands take them. "": no bound. */
+/** `since` and `until` are times in the formats that the `swarm` command accepts. "" means no bound. */
 export interface Written extends Range, Pick<LogQuery, 'of' | 'ignoresCase'> {
   text: string;
   /** Whether the text is a regular expression. */
   isPattern: boolean;
+  /** The time to open the log at. "" for the latest lines. */
   at: string;
 }
 
 export interface Asked {
   query: LogQuery;
-  /** Where the view opens. Null: at the latest lines. */
+  /** The position at which the view opens. Null: at the latest lines. */
   at: Position | null;
-  /** Why the range of time is not used. */
+  /** Set if the time range is invalid, and therefore ignored. */
   problem: string | undefined;
 }
 
@@ -46,8 +47,8 @@ export function rangeProblem({ since, until }: Range, now: Millis): string | und
 }
 
 /**
- * Returns a valid range as a link should have it. "22:00" would mean another time tomorrow, or in another zone. Only a
- * span up to now, such as "2h", is meant to move.
+ * Converts a valid range to absolute times for the URL, since "22:00" would mean another time tomorrow, or in another
+ * time zone. Only a duration up to now, such as "2h", stays relative.
  */
 export function rangeForLink({ since, until }: Range, now: Millis): Range {
   if (until === '' && spanOf(since) !== undefined) return { since, until };
@@ -55,7 +56,7 @@ export function rangeForLink({ since, until }: Range, now: Millis): Range {
   return { since: fixed(since), until: fixed(until) };
 }
 
-/** Returns a time of the address as one would type it: "2026-01-31 22:00:00", in the browser's zone. */
+/** Formats a time from the URL as a user would type it: "2026-01-31 22:00:00", in the browser's time zone. */
 export function typedTime(text: string, now: Millis): string {
   const at = /^\d{4}-/.test(text) ? momentOf(text, now) : undefined;
   if (at === undefined || at < 0 || at >= LAST_MOMENT) return text;

@@ -1,4 +1,4 @@
-/** The range of time: a usual one, or two times as the commands take them. */
+/** The time range control of the log view: a preset, or two times in the formats that the `swarm` command accepts. */
 import { useState } from 'preact/hooks';
 import { addressWith, go, param } from '../address.js';
 import type { Range } from '../charts/period.js';
@@ -16,7 +16,7 @@ const USUAL = [
   ['7d', 'Last 7 days'],
 ] as const;
 
-/** Each range is an entry in the browser's history, so Back undoes it. */
+/** Each range gets an entry in the browser's history, so that the Back button undoes the change. */
 export const showRange = (range: Range): void => go(addressWith({ ...range, at: undefined }));
 
 export function RangeChoice() {
@@ -47,7 +47,7 @@ export function RangeChoice() {
   );
 }
 
-/** What is typed counts only for the range that it began with. */
+/** The typed text is discarded when the range in the URL changes. */
 function Times({ range }: { range: Range }) {
   const key = JSON.stringify(range);
   const [draft, setDraft] = useState<{ key: string; typed: Range; problem?: string | undefined }>();

@@ -1,4 +1,7 @@
-/** Reads one log: pages on request, and new lines for as long as the tab's part of it reaches the present. */
+/**
+ * Reads one log into a buffer. It loads earlier or later pages on request, and follows new lines as long as the buffer
+ * reaches the present.
+ */
 import { batch, computed, signal } from '@preact/signals';
 import type { Cancel, Millis } from '../../../lib/clock.js';
 import { naturalOrder } from '../../../lib/human.js';
@@ -20,7 +23,7 @@ interface Handlers<Item> {
   onEnd(failure?: Failure): void;
 }
 
-/** Both ask again after a lost connection. */
+/** Both methods retry after a lost connection. */
 export interface LogServer {
   page(request: LogPageRequest, handlers: Handlers<LogPage>): Cancel;
   follow(request: () => LogFollowRequest, handlers: Handlers<LogPart>): Cancel;
@@ -31,17 +34,17 @@ const SERIES = 6;
 export class Reader {
   readonly query: LogQuery;
   readonly lines = new Lines();
-  /** Grows with every change of `lines`. */
+  /** Incremented on every change of `lines`. */
   readonly version = signal(0);
-  /** Set when the first lines are there. */
+  /** Describes the task, service or stack whose log this is. Set when the first lines have arrived. */
   readonly subject = signal<LogSubject | undefined>(undefined);
-  /** Why lines are missing. */
+  /** Messages that say why lines are missing. */
   readonly notices = computed(() => [...new Set([...this.#pageNotices.value, ...this.#liveNotices.value])]);
   readonly failure = signal<Failure | undefined>(undefined);
   readonly loading = signal<Direction | undefined>(undefined);
-  /** The user reads, so what is there must stay. */
+  /** Whether the user is reading older lines. While paused, new lines must not evict the loaded ones. */
   readonly isPaused = signal(false);
-  /** The lines that have come during the pause. */
+  /** The number of lines that have arrived while paused. */
   readonly unseen = signal(0);
   readonly #server: LogServer;
   readonly #pageNotices = signal<readonly string[]>([]);
@@ -56,7 +59,7 @@ export class Reader {
     this.query = query;
   }
 
-  /** Reads the lines around `at`, or the latest. Returns the function that ends all reading. */
+  /** Reads the lines around `at`, or the latest lines. Returns a function that stops all reading. */
   start(at: Position | null): Cancel {
     this.lines.start = this.lines.end = at;
     this.isPaused.value = at !== null;
@@ -80,7 +83,7 @@ export class Reader {
   pause(): void {
     this.isPaused.value = true;
   }
-  /** Has no effect unless the lines reach the present. */
+  /** Has no effect unless the buffer reaches the present. */
   resume(): void {
     if (this.lines.end !== null) return;
     this.isPaused.value = false;
@@ -96,7 +99,7 @@ export class Reader {
     this.loading.value = toward;
     const take = (page: LogPage): void => {
       this.loading.value = undefined;
-      if (from !== this.#edge(toward)) return; // new lines have pushed out those that it would join
+      if (from !== this.#edge(toward)) return; // new lines have evicted the ones next to this page
       this.lines[toward === 'earlier' ? 'start' : 'end'] = page.edge;
       this.#pageNotices.value = [...new Set([...this.#pageNotices.value, ...(page.notices ?? [])])];
       this.#add(page, toward === 'earlier' ? 'end' : 'start');
@@ -115,6 +118,7 @@ export class Reader {
     );
   }
 
+  /** Follows new lines if the buffer reaches the present and the query has no end. Otherwise stops following. */
   #adjustFollowing(): void {
     if (this.lines.end !== null || this.query.until !== '') {
       this.#stopFollowing?.();
@@ -142,7 +146,7 @@ export class Reader {
     return count;
   }
 
-  /** The tasks of one slot have the same name, and so the same colour. */
+  /** Colours are assigned by task name, so successive tasks of one slot get the same colour. */
   #linesOf({ entries, tasks }: LogPart): Line[] {
     const origins = new Map(
       tasks

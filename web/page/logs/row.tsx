@@ -1,4 +1,4 @@
-/** A line with those that continue it, or an event. */
+/** One row of the log view: a log line with its continuation lines, or a timeline event. */
 import { ChevronDown, ChevronRight, Flag, Scissors } from 'lucide-preact';
 import { useMemo } from 'preact/hooks';
 import { timeOf, type LogEvent, type Span } from '../../protocol/logs.js';
@@ -11,7 +11,9 @@ import type { Line } from './lines.js';
 import type { Search } from './search.js';
 import { Fields, SHORT_LENGTH, Summary, Text } from './text.js';
 
-/** Of a stack trace that is folded, and of the kept lines of a task. */
+/**
+ * How many lines a collapsed row shows: continuation lines of a stack trace, and last log lines attached to an event.
+ */
 const [SHORT_REST, SHORT_LAST_LINES] = [2, 6];
 
 const TIME = { hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' } as const;
@@ -110,7 +112,7 @@ function Output({ line, rest = [], search, isOpen, onToggle }: RowProps) {
   );
 }
 
-/** A purge has no beginning. */
+/** A gap that a purge has left has no start time. */
 const spanText = ({ from, to }: Span): string => (from > 0 ? periodText(from, to) : `up to ${periodText(to, to)}`);
 
 const TONES = { bad: 'bad', good: 'good', plain: 'busy', gap: 'warn' } as const;

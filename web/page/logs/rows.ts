@@ -1,4 +1,4 @@
-/** Arranges lines as rows: a stack trace is one row, and a filter of levels takes it or leaves it as a whole. */
+/** Groups log lines into rows. A stack trace becomes one row, so a level filter shows or hides it as a whole. */
 import type { Millis } from '../../../lib/clock.js';
 import { timeOf } from '../../protocol/logs.js';
 import type { Line } from './lines.js';
@@ -6,21 +6,23 @@ import type { Line } from './lines.js';
 export interface Sieve {
   /** The lowest level that is shown. */
   least?: 'warn' | 'error' | undefined;
-  /** Lines between them are left out, so none continues another. */
+  /**
+   * Whether the lines are search results. The lines between them are missing, so no line is treated as a continuation.
+   */
   areMatches?: boolean;
 }
 
 export interface Rows {
   /** The first line of each row. */
   heads: Line[];
-  /** The other lines of the rows that have some. */
+  /** The further lines of each multi-line row, by the row's first line. */
   rests: Map<Line, Line[]>;
 }
 
-/** A program prints a stack trace at once. */
+/** A program prints a stack trace all at once, so a later line is not part of it. */
 const PAUSE_MAX: Millis = 250;
 const LINES_OF_ROW_MAX = 500;
-/** In a trace of Go, only every other line is indented. */
+/** In a Go stack trace, only every other line is indented. */
 const GO_TRACE = /^goroutine \d+ \[/;
 
 export function rowsOf(lines: readonly Line[], { least, areMatches = false }: Sieve): Rows {

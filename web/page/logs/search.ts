@@ -1,21 +1,21 @@
-/** Finds what to mark in the lines that the nodes have found. */
+/** Finds the text to highlight in the lines that a log search has returned. */
 import { literalOf } from '../../../lib/literal-pattern.js';
 import type { LogQuery } from '../../protocol/logs.js';
 
-/** Of characters in a text: from `start`, up to but without `end`. */
+/** Character offsets in a text. `end` is exclusive. */
 export type Range = [start: number, end: number];
 
 export interface Search {
-  /** In order, and none is empty. */
+  /** Returns the non-empty matches, in order. */
   ranges(text: string): Range[];
 }
 
-/** Each further match may read all of the text again. */
+/** These limits bound the work, since finding each further match may scan the whole text again. */
 const [CHARACTERS_MAX, MATCHES_MAX] = [2_000, 20];
 
 /**
- * Takes a pattern that the managers have accepted. It uses their library, whose time is linear. The browser's own
- * expressions can take years for `(a+)+$`, which a link may contain.
+ * The managers must have accepted the pattern. Uses RE2 as they do, which runs in linear time. The browser's own RegExp
+ * can take years for a pattern such as `(a+)+$`, which a link may contain.
  */
 export async function searchFor({ pattern, ignoresCase }: Pick<LogQuery, 'pattern' | 'ignoresCase'>): Promise<Search> {
   if (literalOf(pattern) !== undefined) {

@@ -1,12 +1,12 @@
-/** The text of a line, with its colours and what a search has found. */
+/** Renders the text of a log line, with its ANSI colours and with search matches highlighted. */
 import type { ComponentChildren } from 'preact';
 import { spansOf, visible, type Span } from './ansi.js';
 import { summaryOf, type Field } from './fields.js';
 import type { Search } from './search.js';
 
-/** A row that is not opened shows this many characters of a line. */
+/** A collapsed row shows this many characters of a line. */
 export const SHORT_LENGTH = 600;
-/** More spans would take long to draw. The rest of such a line has no colours or marks. */
+/** Rendering more elements would be slow. The rest of such a line has no colours or highlights. */
 const PIECES_MAX = 400;
 const SHORT_FIELDS = 12;
 const SHORT_VALUE_LENGTH = 120;
@@ -30,7 +30,7 @@ export function Text({ raw, search, most = Infinity }: TextProps) {
 }
 
 function piecesOf(text: string, spans: readonly Span[], search: Search | undefined): ComponentChildren[] {
-  // Marks begin and end in turn at these places.
+  // The offsets at which highlights alternately begin and end.
   const borders = search?.ranges(text).flat() ?? [];
   const pieces: ComponentChildren[] = [];
   let [at, spanEnd, border] = [0, 0, 0];
@@ -46,6 +46,7 @@ function piecesOf(text: string, spans: readonly Span[], search: Search | undefin
   return [...pieces, text.slice(at)];
 }
 
+/** The one-line form of a JSON log line: its message, followed by key=value pairs. */
 export function Summary(props: { fields: readonly Field[]; hasLevel: boolean; search: Search | undefined }) {
   const { fields, hasLevel, search } = props;
   const { message, others } = summaryOf(fields, hasLevel);

@@ -1,4 +1,4 @@
-/** The controls of the view. They only change the address. */
+/** The controls of the log view. They only change the URL, from which the view reads its options. */
 import { CaseSensitive, Clock, Download, Regex, TextWrap, type LucideIcon } from 'lucide-preact';
 import { naturalOrder } from '../../../lib/human.js';
 import type { LogSource, LogSubject } from '../../protocol/logs.js';
@@ -12,7 +12,7 @@ const Toggle = ({ name, icon, label }: { name: Switch; icon: LucideIcon; label: 
   <Button look="quiet" icon={icon} label={label} aria-pressed={isOn(name)} onClick={() => toggle(name)} />
 );
 
-/** `onSearch`: the user has pressed Enter. */
+/** `onSearch` is called when the user presses Enter. */
 export const SearchField = ({ onSearch }: { onSearch: () => void }) => (
   <div
     class="logs-search"
@@ -54,7 +54,7 @@ export const RequestsChoice = () => (
   />
 );
 
-/** Narrows a stack to a service, or a service to a task. */
+/** Narrows the log of a stack to one service, or the log of a service to one task. */
 export function TaskChoice({ source, subject }: { source: LogSource; subject: LogSubject }) {
   const isStack = source.kind === 'stack';
   const [name, options] = isStack

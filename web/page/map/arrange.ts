@@ -1,4 +1,4 @@
-/** Which nodes and tasks the map shows, where, and how large. */
+/** The layout of the cluster map: which nodes and tasks it shows, how they are grouped, and in how much detail. */
 import { groupBy } from '../../../lib/group-by.js';
 import { naturalOrder } from '../../../lib/human.js';
 import type { NodeSummary, TaskSummary } from '../../protocol/picture.js';
@@ -22,7 +22,10 @@ export interface Sieve {
 export const byNodeName = (a: NodeSummary, b: NodeSummary): number =>
   naturalOrder(a.name, b.name) || naturalOrder(a.id, b.id);
 
-/** A node that passes the sieve keeps all its tasks. Another one is shown if some of its tasks pass, with only those. */
+/**
+ * A node that matches the filter keeps all its tasks. Any other node is shown only if some of its tasks match, and then
+ * only with those tasks.
+ */
 export function arrange(nodes: readonly NodeSummary[], tasks: readonly TaskSummary[], sieve?: Sieve): Arrangement {
   const byNode = groupBy(tasks, ({ nodeId }) => nodeId);
   const places = nodes.toSorted(byNodeName).flatMap((node): Place[] => {
@@ -38,7 +41,7 @@ export function arrange(nodes: readonly NodeSummary[], tasks: readonly TaskSumma
 const BY_ROLE = 'role';
 const BY_LABEL = 'label:';
 
-/** Returns the ways to group these nodes: the value for the address, and its text. */
+/** Returns the options for grouping these nodes. Each is a value for the URL, and its label. */
 export function groupingsOf(nodes: readonly NodeSummary[]): [grouping: string, text: string][] {
   const keys = [...new Set(nodes.flatMap(({ labels }) => Object.keys(labels)))].sort(naturalOrder);
   return [[BY_ROLE, 'role'], ...keys.map((key): [string, string] => [BY_LABEL + key, `label ${key}`])];
@@ -46,7 +49,7 @@ export function groupingsOf(nodes: readonly NodeSummary[]): [grouping: string, t
 
 export const labelText = (key: string, value: string): string => (value === '' ? key : `${key}=${value}`);
 
-/** Returns groups with their titles. With an unknown grouping, there is one, and its title is "". */
+/** Returns the groups with their titles. An unknown grouping gives a single group with the title "". */
 export function grouped(places: readonly Place[], grouping: string): [title: string, places: Place[]][] {
   const key = grouping.slice(BY_LABEL.length);
   const without = `Without the label ${key}`;
@@ -60,12 +63,15 @@ export function grouped(places: readonly Place[], grouping: string): [title: str
   );
 }
 
-/** `chips` have names. `cells` have none, and `dense` also makes the cards small. */
+/** How tasks are drawn. `chips`: with their names. `cells`: as small squares. `dense`: as squares, on smaller cards. */
 export type Scale = 'chips' | 'cells' | 'dense';
 
 const ROOMY_NODES_MAX = 12;
 const CHIPS_MAX = 12;
-/** An update that starts new tasks first must not make the map change back and forth. */
+/**
+ * The limit for staying at `chips` is higher, so that an update that starts new tasks first does not make the scale
+ * flap.
+ */
 const CHIPS_KEPT_MAX = 18;
 
 export function scaleOf(places: readonly Place[], before?: Scale): Scale {

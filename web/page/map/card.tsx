@@ -1,3 +1,4 @@
+/** The card of one node on the cluster map, with its tasks and its CPU and memory gauges. */
 import './card.css';
 import { Crown } from 'lucide-preact';
 import { useRef } from 'preact/hooks';
@@ -22,7 +23,10 @@ interface Props {
   scale: Scale;
 }
 
-/** The map is arranged again after each change. With the same array as before, only the cards that have changed are drawn. */
+/**
+ * The map builds new task arrays after each change. Reusing the previous array when its tasks are the same means that
+ * only changed cards re-render.
+ */
 export function NodeCard({ tasks, ...props }: Props & Place) {
   const last = useRef(tasks);
   if (tasks.length !== last.current.length || tasks.some((task, i) => task !== last.current[i])) last.current = tasks;

@@ -1,4 +1,4 @@
-/** The tasks of a node, with their names. One that comes or goes takes a moment for it, so that the eye can follow. */
+/** Shows the tasks of a node as named chips. New and removed chips are animated, so that the user notices them. */
 import './chips.css';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { Millis } from '../../../lib/clock.js';
@@ -11,7 +11,7 @@ import { isDimmed, pointAt } from './light.js';
 import { colourOf, inOrder } from './roster.js';
 import { addressOfTask } from './task-details.js';
 
-/** As long as the transition in chips.css. */
+/** Must match the duration of the transition in chips.css. */
 const LEAVING: Millis = 300;
 
 export function Chips({ tasks }: { tasks: readonly TaskSummary[] }) {
@@ -19,7 +19,7 @@ export function Chips({ tasks }: { tasks: readonly TaskSummary[] }) {
   const first = useRef(new Set(tasks.map(({ id }) => id)));
   const shown = inOrder([...tasks, ...leaving]);
   return (
-    // A chip that goes while it is under the pointer gets no event of its own.
+    // A chip that is removed while it is under the pointer gets no pointerleave event of its own.
     <ul class="map-chips" onPointerLeave={() => pointAt()}>
       {shown.map((task) => (
         <li key={task.id} data-new={!first.current.has(task.id) || undefined} inert={leaving.includes(task)}>
@@ -31,7 +31,7 @@ export function Chips({ tasks }: { tasks: readonly TaskSummary[] }) {
   );
 }
 
-/** Returns the tasks that were in the list a moment ago. */
+/** Returns the tasks that have just left the list, for the duration of their animation. */
 function useLeaving(tasks: readonly TaskSummary[]): TaskSummary[] {
   const shown = useRef(tasks);
   const [sweeps, setSweeps] = useState(0);

@@ -1,19 +1,19 @@
 /**
- * Draws cells as a few paths of an SVG. So the browser has no 5,000 elements to restyle when a service is lit. The
- * shapes are those of ui/cells.css.
+ * Draws task cells as a few SVG paths, so that the browser need not restyle 5,000 elements when a service is
+ * highlighted. The shapes match ui/cells.css.
  */
 import { must } from '../../../lib/assert.js';
 import { groupBy } from '../../../lib/group-by.js';
 import type { TaskSummary } from '../../protocol/picture.js';
 
-/** From one cell to the next, in the units of the drawing. */
+/** The distance from one cell to the next, in SVG units. */
 export const PITCH = 12;
 const SIZE = 10;
 const CORNER = 2.6;
 
 type Look = Pick<TaskSummary, 'phase' | 'version'>;
 
-// Each outline begins and ends at the top left corner of its cell. One within another is a hole.
+// Each outline begins and ends at the top left corner of its cell. An outline within another outline cuts a hole.
 
 function box(inset: number, corner: number, { isUpperHalf = false } = {}): string {
   const radius = Math.max(0.5, corner - inset);
@@ -52,11 +52,11 @@ function outlineOf({ phase, version }: Look): string {
 export interface Path extends Look {
   key: string;
   isDimmed: boolean;
-  /** For `fill-rule: evenodd`. */
+  /** SVG path data, to be filled with `fill-rule: evenodd`. */
   outline: string;
 }
 
-/** Returns one path for all cells that look alike. They fill the rows from the left. */
+/** Returns one path for each set of cells that look the same. Cells are laid out row by row, from the left. */
 export function pathsOf<Task extends Look>(
   tasks: readonly Task[],
   columns: number,

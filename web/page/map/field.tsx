@@ -1,4 +1,7 @@
-/** The tasks of a node as cells. They are for the pointer: the keyboard and a screen reader have the table. */
+/**
+ * Shows the tasks of a node as a grid of cells. The grid works only with a pointer: keyboard and screen reader users
+ * have the map's table view.
+ */
 import { signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import type { TaskSummary } from '../../protocol/picture.js';
@@ -12,7 +15,7 @@ import { isDimmed, pointAt } from './light.js';
 import { inOrder } from './roster.js';
 import { addressOfTask } from './task-details.js';
 
-/** A cell, and where it is in the window. */
+/** A task's cell, with its position in the window. */
 interface Spot {
   task: TaskSummary;
   left: number;
@@ -67,7 +70,7 @@ function show(spot?: Spot): void {
   pointAt(service && { service: service.name });
 }
 
-/** Marks and names the cell under the pointer. */
+/** Outlines the cell under the pointer, and shows the name and state of its task. */
 export function FieldTip() {
   useEffect(() => show, []);
   const task = pointed.value && allTasks.get(pointed.value.task.id);

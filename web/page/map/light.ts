@@ -1,17 +1,20 @@
-/** Whose tasks stand out: those of the service or stack that the user points at, or else has chosen. */
+/**
+ * Decides which tasks the cluster map highlights: those of the service or stack that the user hovers over, or else has
+ * selected.
+ */
 import { computed, signal } from '@preact/signals';
 import type { Cancel, Millis } from '../../../lib/clock.js';
 import { param, setParams } from '../address.js';
 import { clock } from '../link/time.js';
 import { roster } from './roster.js';
 
-/** Either may be "". */
+/** Either name may be "". */
 export interface Target {
   service: string;
   stack: string;
 }
 
-/** A pointer that only passes by must not make the map flash. */
+/** A pointer that only passes over a service must not make the map flash. */
 const REST: Millis = 180;
 
 const pointed = signal<Target | undefined>(undefined);
@@ -31,7 +34,7 @@ export function choose(target: Partial<Target>): void {
 }
 
 function servicesOf(target: () => Target) {
-  // By way of a text, so that the set is only replaced when its members change.
+  // The ids are joined to a string first, so that the set is replaced only when its members change.
   const ids = computed(() => {
     const { service, stack } = target();
     const members = roster.value.filter((each) => each.name === service || (stack !== '' && each.stack === stack));
@@ -40,7 +43,7 @@ function servicesOf(target: () => Target) {
   return computed(() => (ids.value === '' ? undefined : new Set(ids.value.split(' '))));
 }
 
-/** Ids of services. Undefined: none. */
+/** Undefined if no service is selected. */
 export const chosenServices = servicesOf(chosen);
 const litServices = servicesOf(() => pointed.value ?? chosen());
 

@@ -1,4 +1,7 @@
-/** Where the user chooses a service or a stack. A few are buttons, and many are suggestions of a field. */
+/**
+ * The controls that select a service or stack to highlight on the cluster map: buttons if there are few services, and
+ * otherwise a search field with suggestions.
+ */
 import { groupBy } from '../../../lib/group-by.js';
 import { services } from '../link/cluster.js';
 import { standingOfService } from '../ui/standing.js';
@@ -68,7 +71,7 @@ function lighting({ service = '', stack = '' }: Partial<Target>) {
 const LIST_ID = 'map-lights';
 const STACK = 'stack ';
 
-/** Unlike a `select`, it finds one of 500 services by any part of its name. */
+/** Unlike a `select`, a search field finds one of 500 services by any part of its name. */
 export function LightField() {
   const { service, stack } = chosen();
   return (

@@ -1,4 +1,4 @@
-/** All nodes, with the tasks that each has. */
+/** The Map view: all nodes, each with its tasks. */
 import './map.css';
 import { Rocket, SearchX } from 'lucide-preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
@@ -60,7 +60,7 @@ function Counts() {
   return (
     <>
       <a href="/nodes">{countText(nodes.size, 'node')}</a>
-      {/* In a large cluster, they are out of sight. */}
+      {/* In a large cluster, the nodes that are down may be off screen. */}
       {down > 0 && (
         <a class="link" href={addressWith({ q: 'down' })}>
           {down} down
@@ -155,7 +155,9 @@ function Cards({ places }: Pick<Arrangement, 'places'>) {
   );
 }
 
-/** Returns a number that grows with each frame until it reaches `count`, so that no frame must create all cards. */
+/**
+ * Returns a limit that grows with each frame until it reaches `count`, so that no single frame has to create all cards.
+ */
 function useGrowing(count: number): number {
   const [most, setMost] = useState(CARDS_PER_FRAME);
   useEffect(() => {

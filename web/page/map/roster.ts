@@ -1,12 +1,16 @@
-/** The services in the order of the map. Unlike their table, this does not change with each task that starts. */
+/**
+ * The order and the colours of the services on the cluster map. Unlike the table `services`, this list does not change
+ * whenever a task starts.
+ */
 import { computed, untracked } from '@preact/signals';
 import { naturalOrder } from '../../../lib/human.js';
 import type { ServiceSummary, TaskSummary } from '../../protocol/picture.js';
 import { services } from '../link/cluster.js';
 
-/** The series without the pink one, which would pass for a failure. */
+/** The numbers of the --series-N colours, without pink, which could be mistaken for a failure. */
 const COLOURS = [1, 2, 4, 3, 6];
 
+/** Changes only when a service is added, removed or renamed, or moves to another stack. */
 const everybody = computed(() =>
   services
     .all()
@@ -25,7 +29,7 @@ const ranks = computed(() => new Map(roster.value.map(({ id }, rank) => [id, ran
 export const colourOf = (serviceId: string): string =>
   `var(--series-${COLOURS[(ranks.value.get(serviceId) ?? 0) % COLOURS.length]})`;
 
-/** A task keeps its place among the others while its state changes. */
+/** Sorts by service and slot, so that a task keeps its position while its state changes. */
 export function inOrder(tasks: readonly TaskSummary[]): TaskSummary[] {
   const known = ranks.value;
   const rankOf = ({ serviceId }: TaskSummary): number => known.get(serviceId) ?? known.size;

@@ -1,4 +1,6 @@
-/** The details of the task that the parameter `task` of the address names. Any view can show them. */
+/**
+ * The dialog with the details of a task. It opens when the URL has the parameter `task`, and any view can include it.
+ */
 import './task-details.css';
 import { ScrollText } from 'lucide-preact';
 import { useState } from 'preact/hooks';
@@ -22,7 +24,7 @@ import { Why } from './why.js';
 
 export const VERSIONS = { old: 'Earlier version', canary: 'Canary' };
 
-/** Returns the address that opens them above the present view, which must contain `<TaskDetails />`. */
+/** Returns the URL that opens a task's details over the current view. That view must contain `<TaskDetailsHost />`. */
 export const addressOfTask = (id: string): string => addressWith({ task: id });
 
 export function TaskDetails() {
@@ -55,7 +57,7 @@ function TaskDialog({ id }: { id: string }) {
   );
 }
 
-/** A task that has not run has no output, but those before it may have. */
+/** A task that has not run has no logs, so the link leads to the service's logs, which include earlier tasks. */
 const Links = ({ task: { summary, service, hasRun } }: { task: Details }) => (
   <>
     <LinkButton icon={ScrollText} href={to.logs(hasRun ? { service, task: summary.id } : { service })}>

@@ -1,4 +1,4 @@
-/** The map as a table. */
+/** The table form of the cluster map, with one row for each task. */
 import { SearchX } from 'lucide-preact';
 import type { TaskSummary } from '../../protocol/picture.js';
 import { nameOfTask } from '../link/cluster.js';
@@ -32,7 +32,7 @@ const COLUMNS: readonly Column<TaskSummary>[] = [
   { header: 'Reason', class: 'wide-only soft', cell: ({ why }) => why },
 ];
 
-/** Where the cards would light the tasks of a service, it lists only those. */
+/** If a service or stack is selected, lists only its tasks. The card form highlights them instead. */
 export function TaskTable({ tasks }: { tasks: readonly TaskSummary[] }) {
   const rows = tasks.filter(({ serviceId }) => chosenServices.value?.has(serviceId) ?? true);
   return (

@@ -1,4 +1,4 @@
-/** The tasks that have no node, by service. */
+/** The part of the cluster map that lists the tasks without a node, grouped by service. */
 import { ChevronDown, ChevronUp } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { groupBy } from '../../../lib/group-by.js';

@@ -1,4 +1,7 @@
-/** Why a task is where it is, and what speaks against each node. */
+/**
+ * Explains a task's placement: why it is on its node or has none, and why the scheduler rejects each other node. Nodes
+ * with the same reasons share one entry (a "verdict").
+ */
 import './why.css';
 import { Check, X } from 'lucide-preact';
 import { useState } from 'preact/hooks';
@@ -14,7 +17,7 @@ import { Sentence } from '../ui/text.js';
 const VERDICTS_MAX = 6;
 const NODES_MAX = 8;
 
-/** `known`: what the task's own status says. It stands in while the managers do not answer. */
+/** `fallback` is the message of the task's own status. It is shown until the managers respond. */
 export function Why({ id, known, tone }: { id: string; known: string; tone: Tone }) {
   const answer = useAnswer('task.why', { id });
   const text = answer.data?.summary ?? known;

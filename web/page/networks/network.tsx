@@ -1,4 +1,4 @@
-/** One network: its settings, its services, and who has which address. */
+/** The view of one network: its settings, its services, and which object holds each IP address. */
 import type { Holder, NetworkDetail } from '../../protocol/networks.js';
 import { param, to } from '../address.js';
 import { useAnswer } from '../link/calls.js';

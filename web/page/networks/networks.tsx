@@ -1,4 +1,4 @@
-/** All networks of the cluster. */
+/** The Networks view: lists all networks of the cluster. */
 import { Network } from 'lucide-preact';
 import type { Addresses, NetworkSummary } from '../../protocol/networks.js';
 import { param, to } from '../address.js';

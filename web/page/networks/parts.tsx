@@ -1,4 +1,4 @@
-/** What the list of networks and the view of one share. */
+/** Components that the list of networks and the view of a single network share. */
 import './networks.css';
 import type { Addresses, NetworkFlag, NetworkSummary } from '../../protocol/networks.js';
 import { troubleWith } from '../ui/standing.js';

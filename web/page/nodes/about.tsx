@@ -1,4 +1,6 @@
-/** The cards about what a node is and has. */
+/**
+ * The cards of a node's view that show its properties, the requirements that its host does not meet, and its volumes.
+ */
 import { Wrench } from 'lucide-preact';
 import type { NodeDetails, NodeVolume } from '../../protocol/nodes.js';
 import type { NodeSummary } from '../../protocol/picture.js';
@@ -68,6 +70,7 @@ export function Shortcomings({ texts }: { texts: readonly string[] }) {
   );
 }
 
+/** The authoritative ("true") copy of a volume gets no tag. Only other copies do. */
 const COPIES: Record<NodeVolume['copy'], Standing | undefined> = {
   true: undefined,
   stale: { tone: 'idle', word: 'Stale copy' },

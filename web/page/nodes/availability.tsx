@@ -1,4 +1,4 @@
-/** What it means that a node is paused or drained, and how far its drain is. */
+/** The notice that a node is paused or drained, with the progress of the drain. */
 import type { Drain } from '../../protocol/nodes.js';
 import type { NodeSummary } from '../../protocol/picture.js';
 import { nameOfTask, tasks } from '../link/cluster.js';
@@ -16,9 +16,9 @@ export function Availability({ node, drain }: { node: NodeSummary; drain: Drain 
   const { left, deadline } = drain;
   if (left.length === 0)
     return <Notice tone="idle">It is drained: no task is left, and it gets none until it is activated.</Notice>;
-  // Its last report still lists them, but they do not wait for it.
+  // The node's last report still lists tasks, but their replacements do not wait for a node that is down.
   if (!node.isUp) return <Notice tone="idle">It is drained, and down.</Notice>;
-  // Those whose turn has come are first.
+  // Tasks without a reason are still waiting for their turn, and come last.
   const shown = left.toSorted((a, b) => Number(a.reason === '') - Number(b.reason === '')).slice(0, TASKS_MAX);
   return (
     <Notice tone="busy">

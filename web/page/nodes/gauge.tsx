@@ -1,3 +1,4 @@
+/** Gauges for a node's CPU, memory or disk. */
 import './gauge.css';
 import { Meter } from '../ui/status.js';
 import { toneOfLoad, type Load } from './load.js';
@@ -18,7 +19,7 @@ function Bar({ load }: { load: Load }) {
   return <Meter label={label} share={used / total} mark={(reserved ?? 0) / total} tone={toneOfLoad(load)} />;
 }
 
-/** A bar for what is used, with a mark for what is reserved. `isShort`: there is no room for words. */
+/** A bar for the usage, with a mark for the reserved amount. With `isShort`, a dash stands for "not measured". */
 export function Gauge({ load, isShort = false }: { load: Load; isShort?: boolean }) {
   return (
     <span class="node-gauge">
@@ -28,7 +29,7 @@ export function Gauge({ load, isShort = false }: { load: Load; isShort?: boolean
   );
 }
 
-/** The same, with all figures. */
+/** A gauge as a card, with all figures written out. */
 export const LargeGauge = ({ load }: { load: Load }) => (
   <div class="card node-large-gauge">
     <div class="row">

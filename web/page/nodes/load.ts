@@ -1,4 +1,6 @@
-/** What a node has, what its tasks have reserved, and what is really used. */
+/**
+ * For each resource of a node: its capacity, how much the node's tasks have reserved, and how much is actually used.
+ */
 import type { NodeUse } from '../../protocol/nodes.js';
 import type { NodeSummary } from '../../protocol/picture.js';
 import { tasksOnNode } from '../link/cluster.js';
@@ -9,24 +11,24 @@ import { bytesText, cpusText } from '../ui/words.js';
 export interface Load {
   name: string;
   text: (amount: number) => string;
-  /** 0: not known. */
+  /** 0 if unknown. */
   total: number;
-  /** Undefined: not measured. */
+  /** Undefined if not measured. */
   used: number | undefined;
-  /** Undefined: it cannot be reserved. */
+  /** Undefined for a resource that cannot be reserved. */
   reserved?: number;
-  /** Of what the rules find about it. */
+  /** The severity colour of the problem that the health rules report for this resource, if any. */
   trouble?: Tone | undefined;
 }
 
-/** The rules about disks and memory begin at the same share. */
+/** The health rules for disks and memory use the same threshold. */
 const HIGH = 0.9;
 
 export const toneOfLoad = ({ used = 0, total, trouble }: Load): Tone =>
   total > 0 && used / total > HIGH ? (trouble ?? 'warn') : 'idle';
 
 export function loadsOf(node: NodeSummary, last: NodeUse | undefined): Record<'cpu' | 'memory' | 'disk', Load> {
-  // The use is asked for less often than the state changes.
+  // Usage is polled, so it may still be there for a node that has just gone down.
   const { cpu, memory, disk } = (node.isUp && last) || {};
   const tasks = tasksOnNode(node.id);
   const reserved = (what: 'cpus' | 'memory'): number => tasks.reduce((sum, task) => sum + task[what], 0);

@@ -1,4 +1,4 @@
-/** The tasks of a node, with what each uses now. */
+/** The table of a node's tasks, with the current CPU and memory usage of each. */
 import type { NodeSummary, TaskSummary } from '../../protocol/picture.js';
 import { param, setParams } from '../address.js';
 import { useAnswer } from '../link/calls.js';
@@ -18,7 +18,7 @@ const ORDERS = [
 ] as const;
 const ROWS_MAX = 20;
 
-/** Of one processor, as in `swarm stats`. */
+/** As in `swarm stats`, 100% is one CPU. */
 const percentText = (cpus: number): string => `${(100 * cpus).toFixed(1)}%`;
 
 export function NodeTasks({ node }: { node: NodeSummary }) {

@@ -24,7 +24,7 @@ import { ROLES } from './words.js';
 
 const TRAIL = [['Nodes', '/nodes']] as const;
 
-/** `name` may be an id. */
+/** The view of one node. `name` may also be a node id. If several nodes have the name, they are listed instead. */
 export function NodeView({ name }: { name: string }) {
   const namesakes = nodesNamed(name);
   const node = nodes.get(name) ?? (namesakes.length === 1 ? namesakes[0] : undefined);

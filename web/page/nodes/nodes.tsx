@@ -1,3 +1,4 @@
+/** The Nodes view: lists all nodes with their state and load, and shows how to add one. */
 import './nodes.css';
 import { SearchX } from 'lucide-preact';
 import type { NodeUse } from '../../protocol/nodes.js';
@@ -80,7 +81,8 @@ export function NodeTable({ nodes: rows }: { nodes: readonly NodeSummary[] }) {
   return <Table label="Nodes" columns={columns} rows={rows} keyOf={({ id }) => id} />;
 }
 
-// Each of these reads what it needs by itself, so that a task that changes draws one row again, and not the table.
+// Each cell below is a component that reads its own signals, so a task change re-renders one row and not the whole
+// table.
 
 const Name = ({ node }: { node: NodeSummary }) => (
   <span class="node-name">

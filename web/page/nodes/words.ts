@@ -9,7 +9,7 @@ export const labelsOf = (labels: Record<string, string>): string[] =>
     .map(([key, value]) => labelText(key, value))
     .sort();
 
-/** Returns what a filter looks at. */
+/** Returns the texts that the node filter searches. */
 export const textsOfNode = (node: NodeSummary): string[] => [
   node.name,
   node.address,

@@ -1,4 +1,4 @@
-/** The first view: whether all is well, and what to do if not. */
+/** The start view, titled "Now": shows whether the cluster is healthy, and what to do if it is not. */
 import './now.css';
 import { Rocket } from 'lucide-preact';
 import { groupBy } from '../../../lib/group-by.js';
@@ -104,7 +104,10 @@ const UnderWay = ({ sentences }: { sentences: readonly string[] }) => (
   </Card>
 );
 
-/** In a large cluster, those that need attention. They keep their order, so that no row jumps under the pointer. */
+/**
+ * In a large cluster, shows only the services that most need attention. They are sorted by name, so that no row moves
+ * under the pointer.
+ */
 function Services() {
   const all = services.all().map((service) => ({ service, ...standingOfService(service) }));
   const byName = (a: (typeof all)[number], b: (typeof all)[number]): number =>

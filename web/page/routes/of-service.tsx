@@ -5,7 +5,7 @@ import { Answered } from '../ui/states.js';
 import { ProxiesStatus } from './proxies.js';
 import { RouteTable } from './table.js';
 
-/** The routes of one service, for its view. */
+/** The card with a service's HTTP routes, in the view of that service. */
 export function RoutesCard({ service }: { service: string }) {
   const answer = useAnswer('routes', { service });
   return (

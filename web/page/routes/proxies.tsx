@@ -1,4 +1,4 @@
-/** The proxies of the nodes. */
+/** Shows the state of the reverse proxy on each node. */
 import type { ProxySummary } from '../../protocol/routes.js';
 import { NodeLink } from '../nodes/node-link.js';
 import { Card } from '../ui/layout.js';
@@ -31,7 +31,7 @@ export const ProxiesCard = ({ proxies }: { proxies: readonly ProxySummary[] }) =
   </Card>
 );
 
-/** Sums them up, in the tone of the one that needs attention most. */
+/** Summarizes all proxies in one status, coloured by the proxy in the worst state. */
 export function ProxiesStatus({ proxies }: { proxies: readonly ProxySummary[] }) {
   const [worst] = proxies.map(standingOfProxy).sort(byUrgency);
   if (!worst) return null;

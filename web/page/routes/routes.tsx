@@ -1,4 +1,4 @@
-/** All routes, and the proxies that serve them. */
+/** The Routes view: all HTTP routes, and the proxies that serve them. */
 import { Globe } from 'lucide-preact';
 import { useAnswer } from '../link/calls.js';
 import { Card, View } from '../ui/layout.js';

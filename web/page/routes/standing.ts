@@ -1,4 +1,4 @@
-/** The tone and the word for a route, its certificate and a proxy. Their states come from the managers. */
+/** Maps the states of routes, certificates and proxies, which the managers report, to a status colour and label. */
 import type { Certificate, ProxySummary, Routes, RouteSummary } from '../../protocol/routes.js';
 import { nodes, troublesOf, type Trouble } from '../link/cluster.js';
 import { byUrgency, standingOfNode, toneOfTrouble, troubleWithPart } from '../ui/standing.js';
@@ -17,10 +17,12 @@ export function standingOfCertificate(certificate: Certificate | null): Standing
   return state === 'pending' && problem ? { tone: 'warn', word: 'Not issued' } : CERTIFICATES[state];
 }
 
-/** A certificate belongs to one host, and has a column of its own. */
+/**
+ * Excludes the health rules about certificates. A certificate belongs to a single host name, and has its own column.
+ */
 const isOfTasks = (rule: string): boolean => !rule.startsWith('site_certificate');
 
-/** A route is as well as the service behind it. A redirect needs no task. */
+/** A route is as healthy as the service behind it. A redirect needs no task. */
 export function standingOfRoute({ service, target, isInMaintenance, closed, closedOn }: RouteSummary): Standing {
   if (isInMaintenance) return { tone: 'idle', word: 'Maintenance' };
   if (closed) return { tone: 'bad', word: 'Closed' };
@@ -31,7 +33,10 @@ export function standingOfRoute({ service, target, isInMaintenance, closed, clos
   return closedOn.length > 0 ? { tone: 'warn', word: 'Partly closed' } : { tone: 'good', word: 'Serving' };
 }
 
-/** Returns those of the services behind the routes and of the nodes that should serve them, the worst first. */
+/**
+ * Returns the problem groups of the routes' services, and of the nodes whose proxies should serve them, the most severe
+ * first.
+ */
 export function troublesOfRoutes({ routes, proxies }: Routes): Trouble[] {
   const stopsProxy = ({ problems }: Trouble): boolean =>
     problems.some(({ rule }) => rule === 'node_down' || rule.startsWith('proxy_'));

@@ -1,4 +1,4 @@
-/** Routes as rows. What is wrong with one stands below its row. */
+/** The table of HTTP routes. A route's problem, if any, is shown below its row. */
 import './routes.css';
 import { ExternalLink } from 'lucide-preact';
 import { errorsText, latencyText } from '../../../lib/answer-words.js';
@@ -47,7 +47,7 @@ function Name({ route }: { route: RouteSummary }) {
   );
 }
 
-/** The proxies count by service, so its routes share their figures. */
+/** The proxies count requests by service, so all routes of a service show the same statistics. */
 const answersAt = ({ service, target }: RouteSummary): Answers | null | undefined =>
   'redirect' in target ? undefined : traffic.value.get(service);
 
@@ -58,7 +58,7 @@ function Figure({ route, text }: { route: RouteSummary; text: (answers: Answers)
   return <>{answers && text(answers)}</>;
 }
 
-/** Where there is no room for their columns. */
+/** Shows the request statistics below the route's name, when the screen has no room for their columns. */
 function Figures({ route }: { route: RouteSummary }) {
   const answers = answersAt(route);
   if (!answers) return null;
@@ -151,7 +151,7 @@ function noteOf(route: RouteSummary) {
   return why ? <Sentence text={why} /> : lastError(route);
 }
 
-/** Put it into a flush card. */
+/** Render it inside a `Card` with `isFlush`. */
 export const RouteTable = ({
   routes,
   isOfOneService = false,

@@ -1,4 +1,6 @@
-/** How a service runs, and what it is connected to. */
+/**
+ * The card that shows a service's mode and schedule, and the ports, networks, volumes and other objects that it uses.
+ */
 import type { ComponentChildren } from 'preact';
 import type { ServiceSummary } from '../../protocol/picture.js';
 import type { Autoscale, Port, Reference, Schedule, ServiceDetails } from '../../protocol/services.js';

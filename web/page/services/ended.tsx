@@ -1,4 +1,4 @@
-/** The tasks that have ended, as far as the managers keep them. */
+/** Lists a service's terminated tasks, as far as the managers still keep them. */
 import { ScrollText } from 'lucide-preact';
 import type { EndedTask, ServiceTasks } from '../../protocol/services.js';
 import { to } from '../address.js';
@@ -11,7 +11,7 @@ import { Ago } from '../ui/text.js';
 import { countText } from '../ui/words.js';
 import { tookText } from './ruler.js';
 
-/** A failure of the past is amber: red is for what is wrong now. */
+/** Past failures are amber, since red is reserved for current problems. */
 export const ENDS: Record<EndedTask['end'], Standing> = {
   failed: { tone: 'warn', word: 'Failed' },
   rejected: { tone: 'warn', word: 'Rejected' },

@@ -1,4 +1,7 @@
-/** An update that is under way, paused or has just ended, or the last run of a job. */
+/**
+ * The progress card of a service: an update that is in progress, paused or recently completed, or the last run of a
+ * job.
+ */
 import type { ServiceSummary } from '../../protocol/picture.js';
 import type { Progress } from '../../protocol/services.js';
 import { Card } from '../ui/layout.js';
@@ -15,7 +18,7 @@ function standingOf({ of, state }: Progress, trouble: Standing | undefined): Sta
   if (state === 'under_way') return { tone: 'busy', word: 'Under way' };
   if (state === 'holding') return { tone: 'busy', word: 'Waits for promotion' };
   if (state === 'failed') return { tone: trouble?.tone ?? 'warn', word: of === 'run' ? 'Failed' : 'Paused' };
-  // Green would say that all is well, although its tasks may have crashed since.
+  // Avoid green if the service has a problem, since its tasks may have crashed after the update.
   return { tone: trouble ? 'idle' : 'good', word: 'Completed' };
 }
 

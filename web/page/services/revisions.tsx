@@ -1,4 +1,4 @@
-/** The versions of a service, and the way back to each. */
+/** Lists the revisions of a service, each with a button to roll back to it. */
 import { Undo2 } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import type { ServiceSummary } from '../../protocol/picture.js';
@@ -56,7 +56,7 @@ const OUTCOMES: Record<Revision['outcome'], Standing> = {
   untried: { tone: 'idle', word: 'Not verified' },
 };
 
-/** `trouble`: what is wrong with the service now, if this is its present version. */
+/** `problemStatus`: the service's current problem, if this is its current revision. */
 function standingOf({ outcome, hasRelapsed }: Revision, trouble: Standing | undefined): Standing {
   if (hasRelapsed) return { tone: trouble?.tone ?? 'warn', word: 'Stable, then crashed' };
   if (outcome === 'well' && trouble)

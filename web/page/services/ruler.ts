@@ -1,8 +1,8 @@
-/** The arithmetic of the waterfall. */
+/** Time calculations for the waterfall chart, which has one bar for each task of an update or a job run. */
 import { HOUR, type Millis } from '../../../lib/clock.js';
 import type { Bar } from '../../protocol/services.js';
 
-/** Returns "0.4 s", "12 s", "1 min 20 s" or "2 h 5 min": more exact than the age of something. */
+/** Returns "0.4 s", "12 s", "1 min 20 s" or "2 h 5 min". This is more precise than the format for ages. */
 export function tookText(span: Millis): string {
   const seconds = Math.round(span / 1_000);
   if (span < 9_950) return `${Number((Math.max(0, span) / 1_000).toFixed(1))}\u00a0s`;
@@ -14,7 +14,10 @@ export function tookText(span: Millis): string {
 const STEPS = [0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1_800, 3_600].map((step) => step * 1_000);
 const STEPS_MAX = 5;
 
-/** Returns round times from 0 to at least `span`. While the span grows, they change only now and then. */
+/**
+ * Returns round tick values from 0 to at least `duration`. While the duration grows, the ticks change only
+ * occasionally.
+ */
 export function ticksOf(span: Millis): Millis[] {
   const step = STEPS.find((each) => each * STEPS_MAX >= span) ?? Math.ceil(span / STEPS_MAX / HOUR) * HOUR;
   return Array.from({ length: Math.max(1, Math.ceil(span / step)) + 1 }, (_, index) => index * step);
@@ -22,7 +25,7 @@ export function ticksOf(span: Millis): Millis[] {
 
 export const startOf = ({ spans }: Bar): Millis => spans[0]?.from ?? 0;
 
-/** Returns when the task has got where it should: up, or for a job, to its end. Null: not yet. */
+/** Returns when the task reached its goal: running for a service, or terminated for a job. Null if it has not yet. */
 export function arrivalOf({ spans }: Bar, isJob: boolean): Millis | null {
   const last = spans.at(-1);
   return last?.stage === 'running' && !isJob ? last.from : (last?.to ?? null);

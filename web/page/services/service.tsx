@@ -1,4 +1,4 @@
-/** One service: what is wrong and what is under way come first, then its tasks, its past and its load. */
+/** The view of one service. Problems and progress come first, then its tasks, its history and its resource usage. */
 import './service.css';
 import { ChevronsUpDown, Package, Play, RotateCw, ScrollText, Undo2 } from 'lucide-preact';
 import type { ServiceSummary } from '../../protocol/picture.js';
@@ -33,7 +33,8 @@ export function ServiceView({ name }: { name: string }) {
   const details = useAnswer('service.details', { service: name });
   const tasks = useAnswer('service.tasks', { service: name });
   const failure = details.failure ?? tasks.failure;
-  // Both answers decide how high the first cards are, so nothing is shown that they would push down.
+  // Wait for both responses. They determine the height of the first cards, so anything shown earlier would be pushed
+  // down.
   if (!service || !details.data || !tasks.data)
     return (
       <View title={name} trail={[ALL]}>

@@ -1,4 +1,4 @@
-/** All services, with a filter. */
+/** The Services view: lists all services, with a filter. */
 import { Boxes } from 'lucide-preact';
 import { naturalOrder } from '../../../lib/human.js';
 import type { ServiceSummary } from '../../protocol/picture.js';
@@ -13,7 +13,7 @@ import { Empty, Loading } from '../ui/states.js';
 import { Command } from '../ui/text.js';
 import { ServiceTable } from './table.js';
 
-/** Canaries may wait for a user. */
+/** A service with canaries counts too, since they may be waiting for a user to promote them. */
 const needsAttention = (service: ServiceSummary): boolean =>
   service.activity === 'canary' || ['bad', 'warn'].includes(standingOfService(service).tone);
 

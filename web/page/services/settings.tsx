@@ -1,4 +1,4 @@
-/** All that a service sets, under the keys of a stack file. */
+/** Lists all settings of a service, under the keys that a stack file uses for them. */
 import { Eye, EyeOff } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import type { Setting } from '../../protocol/services.js';

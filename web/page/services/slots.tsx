@@ -1,4 +1,7 @@
-/** A block for each task. While there are several versions, each has its own group. */
+/**
+ * The Tasks card of a service, with a block for each task. If tasks of several versions exist, they are grouped by
+ * version.
+ */
 import './slots.css';
 import { ScrollText, Server } from 'lucide-preact';
 import { useState } from 'preact/hooks';
@@ -27,7 +30,7 @@ const VERSIONS = ['canary', 'current', 'old'] as const;
 
 export function Slots({ service, more }: { service: ServiceSummary; more: ServiceTasks }) {
   const all = tasksOfService(service.id);
-  // The card of its last run says all about a job that is over.
+  // For a job that has finished, the progress card of its last run already shows everything.
   if (all.length === 0 && more.progress?.of === 'run') return null;
   const isBack = more.progress?.of === 'rollback';
   const titles = {
@@ -88,7 +91,7 @@ const nodeNameOf = ({ nodeId }: TaskSummary): string => nodes.get(nodeId)?.name 
 const byPlace = (a: TaskSummary, b: TaskSummary): number =>
   a.slot - b.slot || naturalOrder(nodeNameOf(a), nodeNameOf(b));
 
-/** Of many tasks, all have a cell, and those that need attention most have a block. */
+/** If there are many tasks, each gets a small cell, and only those that most need attention get a block. */
 function Group({ service, tasks, notes }: { service: string; tasks: TaskSummary[]; notes: ServiceTasks['present'] }) {
   const [most, setMost] = useState(BLOCKS_MAX);
   const shown = tasks
@@ -120,13 +123,16 @@ function Group({ service, tasks, notes }: { service: string; tasks: TaskSummary[
 
 const titleOf = (task: TaskSummary): string => (task.slot ? `Task ${task.slot}` : nodeNameOf(task));
 
-/** All blocks are equally high, so that none moves when another fails. The reasons are below them. */
+/**
+ * All blocks have the same height, so that none moves when another task fails. Failure reasons are listed below the
+ * blocks.
+ */
 function Block({ service, task, note }: { service: string; task: TaskSummary; note: TaskNote }) {
   const { id, slot, nodeId, phase } = task;
   const node = nodeNameOf(task);
   const name = `${service}.${slot || node}`;
   const failure = phase === 'running' ? undefined : note.failure;
-  // A task that waits after a crash has written nothing yet.
+  // A task that waits to restart after a crash has no logs yet, so link to the logs of the crashed task.
   const logs = failure?.hasLogs ? { task: failure.task, at: failure.at } : { task: id };
   const hasLogs = failure?.hasLogs || phase === 'starting' || note.runsSince !== undefined;
   return (
@@ -164,7 +170,7 @@ function PhaseText({ task: { phase }, note }: { task: TaskSummary; note: TaskNot
   return <>{word + times + (startsAt > now.value ? `, retry in ${spanText(startsAt - now.value)}` : '')}</>;
 }
 
-/** Says each reason once, however many tasks share it. */
+/** Lists why tasks wait or have failed. Each reason appears once, however many tasks share it. */
 function Reasons({ tasks, notes }: { tasks: readonly TaskSummary[]; notes: ServiceTasks['present'] }) {
   const whyOf = (task: TaskSummary): string =>
     task.why.replace(/^task: /, '') || (notes[task.id]?.failure?.error ?? '');

@@ -1,4 +1,4 @@
-/** Services as rows. */
+/** The table of services. */
 import './table.css';
 import type { ServiceSummary } from '../../protocol/picture.js';
 import { to } from '../address.js';
@@ -45,7 +45,7 @@ const Tasks = ({ service }: Of) => (
   </span>
 );
 
-/** The name and the tag say most, and a registry would push them out of the column. */
+/** Shows only the image's name and tag, since the registry would push them out of the column. */
 const Image = ({ service: { image } }: Of) => (
   <div class="code soft clip" title={image}>
     {image.slice(image.lastIndexOf('/') + 1)}
@@ -67,7 +67,7 @@ const Stack = ({ service: { stack } }: Of) => (
   <div class="soft clip">{stack && <a href={to.stack(stack)}>{stack}</a>}</div>
 );
 
-/** Each cell is a component, so that a change of one service draws only its own row again. */
+/** Each cell is a component, so that a change of one service re-renders only that service's row. */
 const COLUMNS: readonly Column<ServiceSummary>[] = [
   { header: 'Service', cell: (service) => <Name service={service} /> },
   { header: 'State', class: 'services-state', cell: (service) => <Standing service={service} /> },
@@ -81,7 +81,7 @@ const COLUMNS: readonly Column<ServiceSummary>[] = [
   { header: 'Stack', class: 'services-more services-short', cell: (service) => <Stack service={service} /> },
 ];
 
-/** Keeps the order of `services`. Put it into a flush card. */
+/** Keeps the order of `services`. Render it inside a `Card` with `isFlush`. */
 export const ServiceTable = ({ services }: { services: readonly ServiceSummary[] }) => (
   <div class="services-table">
     <Table label="Services" columns={COLUMNS} rows={services} keyOf={({ id }) => id} />

@@ -1,4 +1,7 @@
-/** Canaries beside the stable version, and the two ways on. */
+/**
+ * A card for each service with running canaries (a "trial"). It compares their request statistics with those of the
+ * stable version, and offers to promote or abort them.
+ */
 import './trials.css';
 import { CircleArrowUp, Undo2 } from 'lucide-preact';
 import { errorsText, latencyText } from '../../../lib/answer-words.js';
@@ -21,7 +24,7 @@ const COLUMNS: readonly Column<Side>[] = [
   { header: 'Latency', class: 'number', cell: latencyText },
 ];
 
-/** Without `service` and `stack`: those of the whole cluster. Shows nothing if there are none. */
+/** Without `service` and `stack`, shows the canaries of the whole cluster. Renders nothing if there are none. */
 export function Trials({ service, stack }: { service?: string; stack?: string }) {
   const trials = (health.value?.trials ?? []).filter(
     (one) => (service ?? one.service) === one.service && (!stack || serviceNamed(one.service)?.stack === stack),

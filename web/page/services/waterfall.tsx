@@ -1,4 +1,7 @@
-/** A bar for each task of an update or a run, which shows where the time went. */
+/**
+ * A waterfall chart with one bar for each task of an update or a job run. Each bar shows how long the task spent in
+ * each stage.
+ */
 import './waterfall.css';
 import type { Millis } from '../../../lib/clock.js';
 import type { Bar, Progress, Stage } from '../../protocol/services.js';

@@ -1,3 +1,4 @@
+/** The root component: the sign-in screen, or the navigation with the view that the URL selects. */
 import './shell.css';
 import { Lock, MapPinOff } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
@@ -20,7 +21,7 @@ import { VerdictLine } from './verdict.js';
 export function App() {
   const main = useRef<HTMLElement>(null);
   const isFirst = useRef(true);
-  // After a link, keyboard and screen reader continue in the new view.
+  // After a navigation, move the focus to the new view, for keyboard and screen reader users.
   useEffect(() => {
     if (!isFirst.current) main.current?.focus({ preventScroll: true });
     isFirst.current = false;
@@ -78,7 +79,7 @@ function CurrentView() {
   return place.detail && name !== undefined ? <place.detail name={name} /> : <place.view />;
 }
 
-/** A fault in one view leaves the navigation working. */
+/** Catches an error in a view, so that the navigation keeps working. */
 function Guarded({ children }: { children: ComponentChildren }) {
   const [error, reset] = useErrorBoundary((thrown) => reportError(thrown)) as [Error | undefined, () => void];
   if (!error) return <>{children}</>;

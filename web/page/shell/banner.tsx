@@ -1,4 +1,7 @@
-/** Says when what the page shows may no longer be true. */
+/**
+ * The banner that warns that the displayed data may be stale, because the browser has lost the server, or the server
+ * has lost the managers.
+ */
 import { computed } from '@preact/signals';
 import { CloudOff } from 'lucide-preact';
 import type { Millis } from '../../../lib/clock.js';
@@ -8,7 +11,7 @@ import { status } from '../link/connection.js';
 import { now } from '../link/time.js';
 import { Ago, Sentence } from '../ui/text.js';
 
-/** Most connections are back sooner, and a banner that flashes would only worry. */
+/** Most lost connections recover within this time, and a banner that flashes briefly would only worry the user. */
 const GRACE: Millis = 2_000;
 
 const reason = computed((): Outage | null => {
@@ -28,7 +31,7 @@ export function Banner() {
       <div class={isOld.value ? 'banner' : undefined} data-tone="warn">
         {isOld.value && <CloudOff />}
         <p>
-          {/* The age stays outside, or a screen reader would read it every second. */}
+          {/* The age is outside the live region, or a screen reader would announce it every second. */}
           <span role="status">
             {isOld.value && (
               <>

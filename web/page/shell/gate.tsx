@@ -1,4 +1,4 @@
-/** All that somebody sees who is not signed in. */
+/** The only screen that a user sees who is not signed in. */
 import { status } from '../link/connection.js';
 import { useTitle } from '../ui/layout.js';
 import { Notice } from '../ui/status.js';

@@ -1,4 +1,4 @@
-/** A column beside the view. On a phone, a bar below it, and the column opens on request. */
+/** The navigation: a sidebar on wide screens. On a phone it is a bottom bar, and the sidebar opens on request. */
 import { LogOut, Menu, Moon, Search, Sun } from 'lucide-preact';
 import { useRef, useState } from 'preact/hooks';
 import { groupBy } from '../../../lib/group-by.js';

@@ -1,4 +1,4 @@
-/** The views, with their addresses and their entries in the navigation. */
+/** The routing table: each view with its URL path and its navigation entry. */
 import {
   Activity,
   Archive,
@@ -25,14 +25,14 @@ export interface Place {
   path: string;
   title: string;
   icon: LucideIcon;
-  /** Places of one group stand together. */
+  /** The navigation lists the views of one group together. */
   group: 'watch' | 'objects' | 'manage';
-  /** It is in the bar of a phone. */
+  /** Whether the view appears in the bottom bar on a phone. */
   isMain?: true;
-  /** The least role that may open it. Default: any. */
+  /** The lowest role that may open the view. By default, every role may. */
   needs?: Role;
   view: ComponentType;
-  /** For `path/NAME`. */
+  /** The view of a single object, at `path/NAME`. */
   detail?: ComponentType<{ name: string }>;
 }
 
@@ -141,7 +141,7 @@ export const PLACES: readonly Place[] = [
   },
 ];
 
-/** Undefined: the path is that of no view. */
+/** Returns undefined if no view has this path. */
 export function placeAt(path: string): { place: Place; name?: string } | undefined {
   const [, first = '', name = '', more] = path.split('/');
   const place = PLACES.find((each) => each.path === `/${first}`);
@@ -149,6 +149,6 @@ export function placeAt(path: string): { place: Place; name?: string } | undefin
   try {
     return place.detail && !more ? { place, name: decodeURIComponent(name) } : undefined;
   } catch {
-    return undefined; // its escapes are no UTF-8
+    return undefined; // the percent-encoding is not valid UTF-8
   }
 }

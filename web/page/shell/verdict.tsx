@@ -1,4 +1,7 @@
-/** The verdict of `swarm status`, above each view that does not list all problems itself. */
+/**
+ * A one-line summary of the problems that `swarm status` reports. It appears above each view that does not list all
+ * problems itself.
+ */
 import { path } from '../address.js';
 import { health } from '../link/cluster.js';
 import { toneOfTrouble } from '../ui/standing.js';

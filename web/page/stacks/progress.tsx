@@ -1,4 +1,7 @@
-/** How far a revision of a stack is, up to its end. If it is rolled back, the rollback follows below it. */
+/**
+ * Shows the rollout of a stack's revision until it ends. If the revision is rolled back, the rollback's progress
+ * appears below it.
+ */
 import './stacks.css';
 import { parseTime } from '../../../lib/clock.js';
 import type { Revision, ServiceProgress } from '../../protocol/stacks.js';
@@ -80,7 +83,7 @@ function Headline({ revision }: { revision: Revision }) {
   );
 }
 
-/** Of a large stack, those that need attention. They keep the order of the deploy. */
+/** For a large stack, shows only the services that most need attention, in the order of the deploy. */
 function Services({ stack, services }: { stack: string; services: readonly ServiceProgress[] }) {
   const urgent = new Set(
     services.toSorted((a, b) => byUrgency(PHASES[a.phase], PHASES[b.phase])).slice(0, SERVICES_MAX),

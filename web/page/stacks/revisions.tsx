@@ -1,4 +1,4 @@
-/** The revisions of a stack. One opens to its differences, and to the way back to it. */
+/** Lists the revisions of a stack. A revision expands to show its differences, and a button to roll back to it. */
 import { ChevronRight, History, Undo2 } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { someOf } from '../../../lib/some-of.js';
@@ -54,7 +54,7 @@ export function Revisions({ stack, history }: { stack: string; history: CallStat
 interface ItemProps {
   stack: string;
   revision: Revision;
-  /** Whether it can be compared with the state before it. */
+  /** Whether the state before this revision is known, so that the two can be compared. */
   hasBefore: boolean;
   isLast: boolean;
 }

@@ -1,4 +1,4 @@
-/** One stack: what is wrong, the deploy under way, its services in the order in which they start, and its revisions. */
+/** The view of one stack: its problems, the deploy in progress, its services in start order, and its revisions. */
 import './stacks.css';
 import { BadgeCheck, Layers, ScrollText, Undo2, Upload } from 'lucide-preact';
 import type { ServiceSummary } from '../../protocol/picture.js';
@@ -32,7 +32,7 @@ export function StackView({ name }: { name: string }) {
   const members = services.all().filter(({ stack }) => stack === name);
   const { revisions = [] } = history.data ?? {};
   const [last] = revisions;
-  // A restore removes all services before it creates them again.
+  // A stack without services may be in the middle of a restore, which removes all services before it recreates them.
   const hasBackups =
     members.length > 0 ? members.some((one) => one.hasStackBackup) : isLoaded.value && last !== undefined;
   const backups = useAnswer('sets.status', hasBackups ? { stack: name } : null);

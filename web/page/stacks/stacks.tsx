@@ -1,4 +1,4 @@
-/** All stacks, each with its standing and its last deploy. */
+/** The Stacks view: lists all stacks, each with its status and its last deploy. */
 import './stacks.css';
 import { Layers, Upload } from 'lucide-preact';
 import { groupBy } from '../../../lib/group-by.js';
@@ -20,7 +20,9 @@ import { originText, standingOfRevision, standingOfStack, tasksText } from './st
 
 interface Row {
   name: string;
+  /** The stack's services. */
   members: ServiceSummary[];
+  /** The stack's latest revision. */
   last: Revision | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** The tone and the word for a stack, and for one of its revisions. */
+/** The status colour and label of a stack and of its revisions, and other texts about stacks. */
 import type { ServiceSummary } from '../../protocol/picture.js';
 import type { Revision } from '../../protocol/stacks.js';
 import { troublesOf, type Trouble } from '../link/cluster.js';
@@ -6,13 +6,15 @@ import { byUrgency, isJob, standingOfService, toneOfTrouble } from '../ui/standi
 import type { Standing } from '../ui/tone.js';
 import { countText } from '../ui/words.js';
 
-/** Returns those of the stack itself and of its services, volumes and networks, the worst first. */
+/** Returns the problem groups of the stack itself and of its services, volumes and networks, the most severe first. */
 export function troublesOfStack(name: string, members: readonly ServiceSummary[]): Trouble[] {
   const all = new Set([...troublesOf('stack', name), ...members.flatMap((one) => troublesOf('service', one.name))]);
   return [...all].sort((a, b) => byUrgency({ tone: toneOfTrouble(a) }, { tone: toneOfTrouble(b) }));
 }
 
-/** Troubles are counted, since one service that is down does not make the stack so. */
+/**
+ * With problems, the label is their number. A label such as "Down" would be wrong if only one of the services is down.
+ */
 export function standingOfStack(name: string, members: readonly ServiceSummary[], last?: Revision): Standing {
   const troubles = troublesOfStack(name, members);
   if (troubles[0]) return { tone: toneOfTrouble(troubles[0]), word: countText(troubles.length, 'problem') };
@@ -20,7 +22,7 @@ export function standingOfStack(name: string, members: readonly ServiceSummary[]
   return members.map(standingOfService).sort(byUrgency)[0] ?? { tone: 'idle', word: 'No services' };
 }
 
-/** Returns "5 of 6 tasks", without those of jobs. */
+/** Returns a text such as "5 of 6 tasks". The tasks of jobs are not counted. */
 export function tasksText(members: readonly ServiceSummary[]): string {
   const sum = (key: 'up' | 'wanted'): number => members.reduce((all, one) => all + (isJob(one) ? 0 : one[key]), 0);
   const [up, wanted] = [sum('up'), sum('wanted')];
@@ -37,7 +39,7 @@ export function standingOfRevision({ state, cause }: Revision): Standing {
     case 'faulty':
       return { tone: 'warn', word: 'Faulty' };
     case 'failed':
-      return { tone: 'warn', word: 'Failed' }; // the stack's troubles tell whether something is still wrong
+      return { tone: 'warn', word: 'Failed' }; // not red: the stack's problems show what is still wrong
     case 'superseded':
       return { tone: 'idle', word: 'Superseded' };
     case 'untried':

@@ -1,4 +1,7 @@
-/** The services of a stack in the order of `depends_on`. Pointing at one marks those that it waits for. */
+/**
+ * Shows the services of a stack in tiers, in the order of `depends_on`: a service depends only on services of earlier
+ * tiers. Hovering over a service highlights its dependencies.
+ */
 import { useSignal, type Signal } from '@preact/signals';
 import { CornerLeftUp, FileCog, Globe, HardDrive, KeyRound, Network, type LucideIcon } from 'lucide-preact';
 import { useMemo, useState } from 'preact/hooks';
@@ -14,14 +17,14 @@ import { Answered, Empty } from '../ui/states.js';
 import { Status } from '../ui/status.js';
 import { keyIn } from './standing.js';
 
-/** Of each tier. More are shown on request. */
+/** How many services of a tier are shown at first. More are shown on request. */
 const MEMBERS_MAX = 24;
 const ACROSS_MAX = 4;
 const UNTIL = { started: '', healthy: ' (healthy)', completed: ' (completed)' };
 
 interface Shared {
   stack: string;
-  /** Names by id. */
+  /** Network names by id. */
   networks: ReadonlyMap<string, string>;
   pointed: Signal<Member | undefined>;
 }
@@ -53,7 +56,7 @@ export function Tiers({ stack }: { stack: string }) {
   );
 }
 
-/** A few small tiers stand side by side in a wide window. */
+/** In a wide window, a few small tiers are shown side by side. */
 const fitAcross = (tiers: readonly Member[][]): boolean =>
   tiers.length > 1 && tiers.length <= ACROSS_MAX && tiers.every(({ length }) => length <= ACROSS_MAX);
 

@@ -1,4 +1,4 @@
-/** The variables that the cluster keeps for a stack. */
+/** The card with the variables that the cluster stores for a stack. The value of a sealed variable is never shown. */
 import { Plus } from 'lucide-preact';
 import type { VariableStanding } from '../../../model/variables/standing.js';
 import { ActionButton } from '../actions/act.js';

@@ -1,4 +1,7 @@
-/** What a row opens to. */
+/**
+ * The expanded part of a timeline row: the event's differences, log lines and sub-events, links to related objects, and
+ * the changes that preceded a failure.
+ */
 import { Boxes, HardDrive, Layers, ScrollText, SearchCode, Server } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { rfc3339 } from '../../../lib/clock.js';
@@ -17,7 +20,7 @@ import { Told } from './told.js';
 export function Details({ happening }: { happening: Happening }) {
   const { time, until, tone, parts, leftOut } = happening;
   const [isAsking, setAsking] = useState(false);
-  // What broke a deploy came after its start.
+  // For a deploy, use its first failed sub-event, since the change that broke the deploy came after its start.
   const failure = parts.find((part) => part.tone === 'bad') ?? (tone === 'bad' ? happening : undefined);
   return (
     <div class="story-details">
@@ -65,7 +68,7 @@ const Part = ({ happening, time, isBrief = false }: { happening: Happening; time
   </li>
 );
 
-/** Only to what still exists. Logs outlast their service. */
+/** Links only to objects that still exist. Logs are always linked, since they outlive their service. */
 function Links({ happening: { service, stack, node, volume, time, until, parts } }: { happening: Happening }) {
   const hasService = serviceNamed(service) !== undefined;
   const hasStack = stack !== '' && services.all().some((each) => each.stack === stack);

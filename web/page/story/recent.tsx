@@ -14,7 +14,10 @@ interface RecentProps {
   most?: number;
 }
 
-/** A card with the latest items of the timeline, live. Without `subject`: those of the whole cluster. It loads no charts. */
+/**
+ * A card with the latest timeline events, updated live. Without `subject`, it covers the whole cluster. It loads no
+ * charts.
+ */
 export function RecentCard({ title, subject = '', kind = '', most = 6 }: RecentProps) {
   const story = useStory({ subject, kind, since: '', until: '', most });
   return (

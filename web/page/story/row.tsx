@@ -1,4 +1,4 @@
-/** One sentence of the timeline, which opens to its details. */
+/** One event of the timeline as a row, which expands to show its details. */
 import { ChevronRight } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
@@ -11,7 +11,10 @@ const Details = lazy(async () => (await import('./details.js')).Details, { isSil
 interface RowProps {
   happening: Happening;
   time: ComponentChildren;
-  /** For a list that decides which rows are open and which one stands out. */
+  /**
+   * Lets the parent list control whether the row is expanded, and whether it is highlighted (`isPointed`). The row
+   * calls `point` when it gains or loses hover or focus.
+   */
   control?: { isOpen: boolean; setOpen: (isOpen: boolean) => void; isPointed: boolean; point: (is: boolean) => void };
 }
 

@@ -1,4 +1,4 @@
-/** Times of day and dates, in the browser's zone. */
+/** Formats times of day and dates in the browser's time zone. */
 import type { Millis } from '../../../lib/clock.js';
 
 function format(options: Intl.DateTimeFormatOptions): (at: Millis) => string {

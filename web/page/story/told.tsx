@@ -9,7 +9,7 @@ import { toneOf } from './tone.js';
 const ICONS = { changes: CircleSmall, nodes: Server, tasks: CircleSmall, alerts: Bell, gap: CircleHelp };
 const WORDS = { bad: 'Current problem: ', warn: 'Past problem: ', good: '', busy: '', idle: '' };
 
-/** The symbol and the words of a happening, for an element of the class `story-line`. */
+/** The icon and the text of a timeline event. Render it inside an element of the class `story-line`. */
 export function Told({ happening, hasNote }: { happening: Happening; hasNote: boolean }) {
   const { kind, text, note, parts, time, until } = happening;
   const tone = toneOf(happening);

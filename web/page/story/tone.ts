@@ -1,10 +1,13 @@
-/** The tone of a happening. Red means "wrong now", so a failure has it only while its trouble lasts. */
+/**
+ * Chooses the status colour ("tone") of a timeline event. Red is reserved for current problems, so a failure is red
+ * only while the health rules still report a critical problem for its object.
+ */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import type { Happening } from '../../protocol/timeline.js';
 import { troublesOf } from '../link/cluster.js';
 import type { Tone } from '../ui/tone.js';
 
-/** A rule may date its trouble a little after the first failure. */
+/** A health rule may date its problem slightly after the first failure. */
 const EARLIER: Millis = 60_000;
 
 export function toneOf(happening: Happening): Tone {

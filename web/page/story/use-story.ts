@@ -8,7 +8,10 @@ export interface Story extends Pick<StoryChange, 'cutAt' | 'command'> {
   happenings: Happening[];
 }
 
-/** Follows the timeline. The answer to the last request stays until the new one is there, and is `isStale` meanwhile. */
+/**
+ * Follows the timeline. When the request changes, the previous response is returned with `isStale` until the new one
+ * arrives.
+ */
 export function useStory(request: StoryRequest): CallState<Story> & { isStale: boolean } {
   const key = JSON.stringify(request);
   const [state, setState] = useState<{ key: string; data?: Story; failure?: Failure }>({ key });

@@ -1,4 +1,4 @@
-/** Light or dark: as the system has it, unless the user has chosen. */
+/** The light or dark theme. It follows the system's setting, unless the user has chosen one. */
 import { computed, effect, signal } from '@preact/signals';
 
 const KEY = 'swarm-ts.theme';
@@ -13,7 +13,7 @@ export function applyTheme(): void {
   effect(() => void (document.documentElement.dataset['theme'] = isDark.value ? 'dark' : 'light'));
 }
 
-/** A choice that equals the system's is forgotten, so the page follows the system again. */
+/** A choice that equals the system's setting is not stored, so the web UI follows the system again. */
 export function switchTheme(): void {
   chosen.value = isDark.value === isSystemDark.value ? (isDark.value ? 'light' : 'dark') : null;
   if (chosen.value === null) localStorage.removeItem(KEY);
@@ -22,7 +22,10 @@ export function switchTheme(): void {
 
 const colours = new Map<string, string>();
 
-/** Returns a colour of tokens.css, such as "good-fill", for a canvas. Its reader runs again when the theme changes. */
+/**
+ * Resolves a colour variable of tokens.css, such as "good-fill", for use on a canvas. A component or effect that calls
+ * this runs again when the theme changes.
+ */
 export function colourOf(token: string): string {
   const scheme = isDark.value ? 'dark' : 'light';
   let colour = colours.get(`${scheme} ${token}`);

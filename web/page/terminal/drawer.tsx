@@ -1,4 +1,4 @@
-/** The terminals, at the bottom of every view. */
+/** The drawer at the bottom of every view, with a tab for each open terminal. */
 import './terminal.css';
 import { signal } from '@preact/signals';
 import { ChevronDown, ChevronUp, Speech, X } from 'lucide-preact';
@@ -9,7 +9,7 @@ import { LEAVE_KEY } from './emulator.js';
 import { isForScreenReader, Screen, toneOfShell } from './screen.js';
 import { closeShell, current, isMinimised, shells, show, type ShellTab } from './shells.js';
 
-/** The drawer's height, in percent of the window's. */
+/** The drawer's height, in percent of the window's height. */
 const share = signal(40);
 const [SHARE_MIN, SHARE_MAX] = [20, 85];
 const SHARE_STEPS: Record<string, number> = { ArrowUp: 5, ArrowDown: -5 };
@@ -24,7 +24,8 @@ export function Drawer() {
     style.setProperty('--drawer', height);
     return () => void style.removeProperty('--drawer');
   }, [height]);
-  // In a shell, Ctrl-W deletes a word. In most browsers it closes the tab, and no page can prevent that.
+  // Ask before unloading while a terminal has the focus. Ctrl-W deletes a word in a shell, but most browsers close the
+  // tab, and a page cannot prevent that.
   useEffect(() => {
     const warn = (event: Event): void => {
       if (element.current?.querySelector('.terminal-cells:focus-within')) event.preventDefault();

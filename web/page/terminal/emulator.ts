@@ -1,4 +1,4 @@
-/** xterm.js with the page's look and rules, and its connection to a shell. */
+/** Configures the xterm.js terminal emulator for the web UI, and connects it to a shell in a task. */
 import '@xterm/xterm/css/xterm.css';
 import { Terminal, type ITheme } from '@xterm/xterm';
 import type { Cancel } from '../../../lib/clock.js';
@@ -8,11 +8,11 @@ import { colourOf } from '../style/theme.js';
 import { bytesOf, Keys } from './keys.js';
 import type { ShellTab } from './shells.js';
 
-/** A shell needs Tab and Escape, so another key leads out. */
+/** The key that moves the focus out of the terminal. Tab and Escape cannot do that, since the shell needs them. */
 export const LEAVE_KEY = 'Ctrl+F6';
 export const isLeaveKey = ({ key, ctrlKey }: KeyboardEvent): boolean => ctrlKey && key === 'F6';
 
-/** The commands by which a program would show a link, or use the clipboard. */
+/** The OSC escape sequences with which a program would show a hyperlink (8) or access the clipboard (52). */
 const IGNORED_COMMANDS = [8, 52];
 
 export function newTerminal(): Terminal {
@@ -25,14 +25,14 @@ export function newTerminal(): Terminal {
     theme: themeNow(),
   });
   for (const command of IGNORED_COMMANDS) terminal.parser.registerOscHandler(command, () => true);
-  // False leaves a key to the browser.
+  // Returning false leaves the key to the browser: the leave key, and Ctrl-C while text is selected.
   terminal.attachCustomKeyEventHandler(
     (event) => !isLeaveKey(event) && !(event.ctrlKey && event.key === 'c' && terminal.hasSelection()),
   );
   return terminal;
 }
 
-/** Its reader runs again when the page's theme changes. */
+/** An effect that calls this runs again when the web UI's theme changes. */
 export function themeNow(): ITheme {
   const tokens: Partial<Record<keyof ITheme, string>> = {
     background: 'surface',
@@ -56,7 +56,10 @@ export function themeNow(): ITheme {
   return Object.fromEntries(Object.entries(tokens).map(([name, token]) => [name, colourOf(token)]));
 }
 
-/** Starts the tab's shell. Returns the function that ends it. */
+/**
+ * Starts the shell of a terminal tab, and returns a function that ends it. For flow control, each side acknowledges the
+ * bytes that it has processed with a `confirmation` message.
+ */
 export function connect(terminal: Terminal, { taskId, state }: ShellTab): Cancel {
   const size = (): Size => ({ rows: terminal.rows, columns: terminal.cols });
   const keys = new Keys((data) => call.send({ is: 'keys', data }));

@@ -1,9 +1,12 @@
 import { UNCONFIRMED_BYTES_MAX } from '../../protocol/terminal.js';
 
-/** Small enough that the first pieces of a paste are confirmed while the others are on their way. */
+/** Small enough that the first chunks of a paste are acknowledged while later ones are still in transit. */
 const PIECE_BYTES = 16 * 1024;
 
-/** Sends what the user types or pastes, no faster than the shell takes it. */
+/**
+ * Sends what the user types or pastes to a shell. It limits the unacknowledged bytes, so it sends no faster than the
+ * shell reads.
+ */
 export class Keys {
   readonly #send: (base64: string) => void;
   readonly #waiting: Uint8Array[] = [];
@@ -17,7 +20,7 @@ export class Keys {
     if (bytes.length > 0) this.#waiting.push(bytes);
     this.#pass();
   }
-  /** Nothing is sent before. */
+  /** Opens the send window. Until then, input is only queued. */
   open(): void {
     this.confirm(UNCONFIRMED_BYTES_MAX);
   }
@@ -37,5 +40,5 @@ export class Keys {
   }
 }
 
-/** For a text with one byte in each character. */
+/** Converts a string in which each character stands for one byte. */
 export const bytesOf = (binary: string): Uint8Array => Uint8Array.from(binary, (each) => each.charCodeAt(0));

@@ -1,4 +1,4 @@
-/** One terminal. Its shell lives as long as this component. */
+/** One terminal. Its shell runs as long as this component is mounted. */
 import { effect, signal } from '@preact/signals';
 import { FitAddon } from '@xterm/addon-fit';
 import type { Terminal } from '@xterm/xterm';
@@ -13,7 +13,7 @@ import { Sentence } from '../ui/text.js';
 import { connect, isLeaveKey, newTerminal, themeNow } from './emulator.js';
 import { mayHaveShell, openShell, targetOf, type ShellState, type ShellTab } from './shells.js';
 
-/** It slows the terminal down, and a page cannot tell whether it is needed. */
+/** Off by default: screen reader mode slows the terminal down, and a web page cannot detect whether it is needed. */
 export const isForScreenReader = signal(false);
 
 export function toneOfShell(state: ShellState): Tone {
@@ -49,7 +49,7 @@ export function Screen({ tab, isShown, onLeave }: { tab: ShellTab; isShown: bool
   useEffect(() => void (isShown && terminal.current?.focus()), [isShown]);
 
   const keepKey = (event: KeyboardEvent): void => {
-    event.stopPropagation(); // the page's shortcuts mean something else in a shell
+    event.stopPropagation(); // the web UI's shortcuts mean something else in a shell
     if (!isLeaveKey(event)) return;
     event.preventDefault();
     onLeave();
@@ -57,7 +57,7 @@ export function Screen({ tab, isShown, onLeave }: { tab: ShellTab; isShown: bool
   const state = tab.state.value;
   return (
     <div class="terminal-screen" role="group" aria-label={`Terminal of ${tab.name}`} hidden={!isShown}>
-      {/* Without the selection, the next Ctrl-C interrupts again. */}
+      {/* Clear the selection after a copy, so that the next Ctrl-C interrupts the program again. */}
       <div ref={element} class="terminal-cells" onKeyDown={keepKey} onCopy={() => terminal.current?.clearSelection()} />
       <div role="status" aria-busy={state.is === 'starting'}>
         {state.is === 'starting' && <p class="terminal-starting soft small">Starting a shell on {tab.node}…</p>}

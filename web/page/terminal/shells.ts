@@ -1,11 +1,11 @@
-/** The tabs of the drawer. */
+/** The state of the terminal drawer, which has one tab for each shell. */
 import { batch, signal, type Signal } from '@preact/signals';
 import type { Phase, TaskSummary } from '../../protocol/picture.js';
 import { nameOfTask, nodes } from '../link/cluster.js';
 
 export type ShellState = { is: 'starting' | 'open' } | { is: 'exited'; code: number } | { is: 'failed'; why: string };
 
-/** Where a shell runs. It has the names too, since a tab may outlast its task. */
+/** The task that a shell runs in. The names are stored too, since a tab may outlive its task. */
 export interface Target {
   taskId: string;
   serviceId: string;
@@ -13,7 +13,9 @@ export interface Target {
   node: string;
 }
 
-/** A task whose health check has not passed yet is still starting, and that is when people need a shell. */
+/**
+ * Includes `starting`: a task is in that phase until its health check passes, which is when users most need a shell.
+ */
 const WITH_CONTAINER: readonly Phase[] = ['running', 'unready', 'starting'];
 
 export const mayHaveShell = ({ phase }: TaskSummary): boolean => WITH_CONTAINER.includes(phase);
@@ -36,7 +38,7 @@ export const isMinimised = signal(false);
 
 let lastId = 0;
 
-/** The new tab takes the place of `replaced`. */
+/** Opens a new tab. If `replaced` is given, the new tab takes its position. */
 export function openShell(target: Target, replaced?: ShellTab): void {
   const tab: ShellTab = { ...target, id: ++lastId, state: signal({ is: 'starting' }) };
   batch(() => {

@@ -1,6 +1,9 @@
 import { signal } from '@preact/signals';
 
-/** What the user is looking at, which the lanes and the list share. All are ids of rows. */
+/**
+ * The state that the timeline's lanes and its event list share: which rows are hovered, and which are expanded. All
+ * values are row ids.
+ */
 export class Attention {
   readonly pointed = signal<readonly string[]>([]);
   readonly open = signal<ReadonlySet<string>>(new Set());

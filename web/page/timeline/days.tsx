@@ -1,4 +1,4 @@
-/** The sentences by day, the newest first. */
+/** The timeline's event list, grouped by day, the newest first. */
 import { useComputed } from '@preact/signals';
 import { History } from 'lucide-preact';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
@@ -41,7 +41,7 @@ export function Days({ story: { happenings, cutAt }, axis, subject, kind, attent
 
   const within = happenings.filter(({ until }) => until >= period.from);
   if (within.length === 0) return <Nothing axis={axis} subject={subject} kind={kind} />;
-  // An open row stays while newer ones push it down.
+  // An expanded row stays visible when newer rows push it past the last page.
   const shown = within.filter(({ id }, index) => index < pages * PAGE || attention.open.value.has(id));
   const rest = within.length - shown.length;
   return (
@@ -80,7 +80,7 @@ function headingOf(day: number): string {
   return near ? `${near} · ${dayText(day)}` : dayText(day);
 }
 
-/** It is drawn again only if something about this row has changed. */
+/** Re-renders only when this row's own event, expansion or hover state changes. */
 function Watched({ happening, attention }: { happening: Happening; attention: Attention }) {
   const { id, time } = happening;
   const isOpen = useComputed(() => attention.open.value.has(id)).value;

@@ -1,4 +1,7 @@
-/** A lane of marks for each kind. The list below tells the same to keyboards and screen readers. */
+/**
+ * The timeline's lanes: one row of marks on the time axis for each kind of event. Keyboard and screen reader users get
+ * the same information from the event list below.
+ */
 import { useSignal } from '@preact/signals';
 import { useMemo } from 'preact/hooks';
 import type { Millis } from '../../../lib/clock.js';
@@ -23,6 +26,7 @@ interface LanesProps {
   axis: Axis;
   marks: readonly Mark[];
   kind: Kind | '';
+  /** Events before this time were left out, since there were too many. Null if none were. */
   cutAt: Millis | null;
   attention: Attention;
 }
@@ -49,7 +53,7 @@ export function Lanes({ axis, marks, kind, cutAt, attention }: LanesProps) {
   );
 }
 
-/** What has ended is not wrong now, even if its node has a new trouble. */
+/** A condition that has ended is never red, even if its node has a new problem. */
 function lookOf({ happening, to }: Mark): { tone: Tone } {
   return { tone: happening.edge?.is === 'begin' && to < Infinity ? 'warn' : toneOf(happening) };
 }

@@ -9,7 +9,10 @@ const namesInCluster = (): string[] =>
     .filter((name) => name !== '')
     .sort(naturalOrder);
 
-/** The name of something that exists counts at once. Any other, such as that of a removed service, counts after Enter. */
+/**
+ * The timeline's filter by service, stack or node. The name of an existing object applies immediately. Any other name,
+ * such as that of a removed service, applies after Enter.
+ */
 export function SubjectField({ subject }: { subject: string }) {
   const id = useId();
   const [draft, setDraft] = useState(subject);

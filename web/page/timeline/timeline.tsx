@@ -1,4 +1,4 @@
-/** Changes, failures and load on one time axis, and below it the same as sentences. */
+/** The Timeline view: changes, failures and resource usage on one time axis, and the same events as a list below. */
 import { DAY } from '../../../lib/clock.js';
 import './timeline.css';
 import { useMemo } from 'preact/hooks';
@@ -20,7 +20,7 @@ import { Days } from './days.js';
 import { LANES, Lanes } from './lanes.js';
 import { SubjectField } from './subject.js';
 
-/** As in `swarm timeline`. */
+/** The same default as in `swarm timeline`. */
 const USUAL: Range = { since: '24h', until: '' };
 const HAPPENINGS_MAX = 1_000;
 const CHARTS = [
@@ -63,7 +63,10 @@ export function TimelineView() {
   );
 }
 
-/** Returns the shortest range that holds all of the last day, so that a young cluster is not pressed against the edge. */
+/**
+ * Returns the shortest preset range that holds all events of the last day, so that the events of a new cluster are not
+ * squeezed against the right edge.
+ */
 function fitted(story: Story | undefined): Range {
   const age = now.peek() - (story?.happenings.at(-1)?.time ?? 0);
   const [since = USUAL.since] = SPANS.find(([, span]) => age < 0.9 * span && span < DAY) ?? [];
@@ -73,7 +76,7 @@ function fitted(story: Story | undefined): Range {
 function Load({ axis, subject, marks, isKnown }: { axis: Axis; subject: string; marks: Mark[]; isKnown: boolean }) {
   const { all, isBusy, failure } = useCharts(isKnown ? { kind: '', name: subject, ...axis.range } : null);
   const changes = useMemo(() => momentsOf(marks, 'changes'), [marks]);
-  // A secret or a volume has a story, but no load.
+  // A secret or a volume has timeline events, but no resource usage.
   if (failure?.code === 'NOT_FOUND') return null;
   const ofRoutes = all.charts.filter(({ unit }) => unit === 'requests/s');
   const shown = ofRoutes.length > 0 && param('charts') !== 'resources' ? '' : 'resources';

@@ -3,10 +3,10 @@ import type { LucideIcon } from 'lucide-preact';
 import type { ButtonHTMLAttributes, ComponentChildren } from 'preact';
 
 export interface Look {
-  /** A view has one `primary` button at most. */
+  /** A view should have at most one `primary` button. */
   look?: 'primary' | 'plain' | 'quiet' | undefined;
   icon?: LucideIcon | undefined;
-  /** The name of a button that shows only its icon. */
+  /** The accessible name and tooltip, needed if the button shows only an icon. */
   label?: string | undefined;
   children?: ComponentChildren;
 }
@@ -38,7 +38,7 @@ interface ChoiceProps<Value> {
   onChange: (value: Value) => void;
 }
 
-/** One of a few values, side by side. */
+/** A row of buttons that selects one of a few values. */
 export function Choice<Value>({ label, value, options, onChange }: ChoiceProps<Value>) {
   return (
     <div class="choice" role="group" aria-label={label}>

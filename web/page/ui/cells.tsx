@@ -1,4 +1,4 @@
-/** A task as a small square. Its phase has a shape as well as a colour. */
+/** Draws a task as a small square. Each phase has its own shape as well as a colour. */
 import './cells.css';
 import { groupBy } from '../../../lib/group-by.js';
 import type { TaskSummary } from '../../protocol/picture.js';
@@ -14,7 +14,7 @@ export function phasesText(tasks: readonly TaskSummary[]): string {
   return counts.map(([phase, { length }]) => `${length} ${PHASES[phase].word.toLowerCase()}`).join(', ') || 'no tasks';
 }
 
-/** If there are more than `most`, those that need attention are among the ones shown. */
+/** If there are more than `maxCells` tasks, shows those that most need attention. */
 export function Cells({ tasks, most = 24 }: { tasks: readonly TaskSummary[]; most?: number }) {
   const shown = tasks
     .toSorted((a, b) => byUrgency(PHASES[a.phase], PHASES[b.phase]) || a.slot - b.slot)

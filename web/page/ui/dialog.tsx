@@ -12,7 +12,10 @@ interface ModalProps {
   children: ComponentChildren;
 }
 
-/** Open while it is rendered. The browser keeps the focus in it, and gives the focus back afterwards. */
+/**
+ * A modal dialog that is open while it is rendered. The browser traps the focus in it, and restores the focus
+ * afterwards.
+ */
 export function Modal({ onClose, children, ...attributes }: ModalProps) {
   const element = useRef<HTMLDialogElement>(null);
   useLayoutEffect(() => {
@@ -35,7 +38,7 @@ export function Modal({ onClose, children, ...attributes }: ModalProps) {
 interface DialogProps {
   title: string;
   onClose: () => void;
-  /** Buttons. */
+  /** The dialog's buttons. */
   footer?: ComponentChildren;
   children: ComponentChildren;
 }

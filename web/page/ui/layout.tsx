@@ -1,4 +1,4 @@
-/** The frame of a view, and its parts. */
+/** Layout components: the frame of a view, cards, description lists and form fields. */
 import './layout.css';
 import { ChevronRight } from 'lucide-preact';
 import { Fragment, type ComponentChildren } from 'preact';
@@ -6,11 +6,10 @@ import { useEffect, useId } from 'preact/hooks';
 
 interface ViewProps {
   title: string;
-  /** Links to where it belongs, the outermost first. */
+  /** Links to the parent views, the outermost first. */
   trail?: readonly (readonly [text: string, href: string])[];
-  /** Beside the title. */
+  /** Shown beside the title. */
   status?: ComponentChildren;
-  /** Below the title. */
   about?: ComponentChildren;
   actions?: ComponentChildren;
   children?: ComponentChildren;
@@ -51,9 +50,9 @@ export function useTitle(title: string): void {
 
 interface CardProps {
   title?: string;
-  /** At the end of the title's line. */
+  /** Shown at the end of the title's line. */
   aside?: ComponentChildren;
-  /** The content reaches the edges, as a table or a list does. */
+  /** Removes the padding, so that a table or a list reaches the card's edges. */
   isFlush?: boolean;
   children?: ComponentChildren;
 }
@@ -73,7 +72,7 @@ export function Card({ title, aside, isFlush = false, children }: CardProps) {
   );
 }
 
-/** Names with their values. A pair without a value is left out. */
+/** A list of names and values. Items without a value are omitted. */
 export const Facts = ({ facts }: { facts: readonly (readonly [name: string, value: ComponentChildren])[] }) => (
   <dl class="facts">
     {facts.map(

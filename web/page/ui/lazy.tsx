@@ -3,7 +3,9 @@ import { useEffect, useState } from 'preact/hooks';
 import { Button } from './button.js';
 import { Empty, Loading } from './states.js';
 
-/** Returns a component whose script is loaded when it is first shown. */
+/**
+ * Returns a component whose code is loaded when it is first rendered. With `isSilent`, no loading placeholder is shown.
+ */
 export function lazy<Props extends object>(
   load: () => Promise<ComponentType<Props>>,
   { isSilent = false } = {},
@@ -23,7 +25,7 @@ export function lazy<Props extends object>(
     }, []);
     if (Loaded) return <Loaded {...props} />;
     if (outcome !== 'failed') return isSilent ? null : <Loading />;
-    // A browser does not try a failed script again.
+    // Browsers do not retry a failed module import, so only a reload helps.
     return (
       <Empty title="This part of the page could not be loaded">
         <Button onClick={() => location.reload()}>Load the page again</Button>

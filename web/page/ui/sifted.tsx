@@ -1,4 +1,7 @@
-/** A list with a filter, and with a switch for those that need attention. Both are in the address. */
+/**
+ * A list with a text filter, and a switch that shows only the rows that need attention. Both settings are stored in the
+ * URL.
+ */
 import { CircleCheck, SearchX } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import { param, setParams } from '../address.js';
@@ -8,14 +11,14 @@ import { Empty } from './states.js';
 import { Filter, matches } from './table.js';
 
 interface SiftedProps<Row> {
-  /** What a row is: "service". */
+  /** What a row represents, such as "service". */
   noun: string;
-  /** Says what the filter looks at. */
+  /** The filter's placeholder, which says what is searched. */
   label: string;
   rows: readonly Row[];
   textsOf: (row: Row) => string[];
   needsAttention: (row: Row) => boolean;
-  /** Shows the rows that are left, in a flush card. */
+  /** Renders the filtered rows. The result is placed in a card without padding. */
   children: (rows: Row[]) => ComponentChildren;
 }
 

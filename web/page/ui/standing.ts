@@ -1,4 +1,7 @@
-/** The tone and the word for a service, a node and a task. What is wrong comes from the rules of model/health. */
+/**
+ * The status colour ("tone") and label ("word") of services, nodes and tasks. Problems come from the health rules in
+ * model/health, which report them in groups with a common cause.
+ */
 import type { NodeSummary, Phase, ServiceSummary } from '../../protocol/picture.js';
 import {
   tasksOnNode,
@@ -12,6 +15,7 @@ import type { Standing, Tone } from './tone.js';
 
 export const toneOfTrouble = ({ severity }: Trouble): Tone => (severity === 'critical' ? 'bad' : 'warn');
 
+/** The status label for each health rule, by the rule's code. */
 export const WORDS_OF_RULES: Record<string, string> = {
   clock_wrong: 'Clock wrong',
   node_down: 'Down',
@@ -90,14 +94,14 @@ export const WORDS_OF_RULES: Record<string, string> = {
   dns_name_failed: 'DNS update failed',
 };
 
-/** Undefined: the rules find nothing. */
+/** Returns the status for the object's most severe problem, or undefined if it has no problem. */
 export function troubleWith(kind: Subject, name: string, troubles = troublesOf(kind, name)): Standing | undefined {
   const [trouble] = troubles;
   const rule = trouble?.problems.find(({ labels }) => labels[kind] === name)?.rule ?? '';
   return trouble && { tone: toneOfTrouble(trouble), word: WORDS_OF_RULES[rule] ?? 'Needs attention' };
 }
 
-/** The same, for a part of it that only some rules are about. */
+/** Like `findProblemStatus`, but considers only some rules, such as those about a node's disks. */
 export function troubleWithPart(kind: Subject, name: string, isAbout: (rule: string) => boolean): Standing | undefined {
   const troubles = troublesOf(kind, name).flatMap((trouble) => {
     const problems = trouble.problems.filter(({ rule, labels }) => labels[kind] === name && isAbout(rule));
@@ -135,7 +139,7 @@ export function standingOfNode(node: NodeSummary): Standing {
   const { id, name, isUp, availability } = node;
   const trouble = troubleWith('node', name, troublesOfNode(node));
   if (trouble) return trouble;
-  // A node that is down without a problem has left, or was drained before.
+  // A node that is down without a reported problem has left the cluster, or was drained before.
   if (!isUp) return { tone: 'idle', word: 'Down' };
   if (availability === 'active') return { tone: 'good', word: 'Ready' };
   if (availability === 'pause') return { tone: 'idle', word: 'Paused' };
@@ -156,5 +160,5 @@ export const PHASES: Record<Phase, Standing> = {
 
 const RANKS: Record<Tone, number> = { bad: 0, warn: 1, busy: 2, good: 3, idle: 4 };
 
-/** Sorts what needs attention first. */
+/** Sorts the statuses that most need attention first. */
 export const byUrgency = (a: { tone: Tone }, b: { tone: Tone }): number => RANKS[a.tone] - RANKS[b.tone];

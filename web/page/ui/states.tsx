@@ -1,4 +1,4 @@
-/** What stands in the place of content that is not there. */
+/** Placeholders for content that is empty, still loading, or has failed to load. */
 import './states.css';
 import { CircleAlert, SearchX, type LucideIcon } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
@@ -6,7 +6,7 @@ import type { Failure } from '../../protocol/messages.js';
 import type { CallState } from '../link/calls.js';
 import { Sentence } from './text.js';
 
-/** Say why there is nothing, and how to get something. */
+/** The title and the children should say why there is nothing, and how to add something. */
 export const Empty = (props: { icon?: LucideIcon; title: string; children?: ComponentChildren }) => (
   <div class="empty">
     {props.icon && <props.icon />}
@@ -15,7 +15,7 @@ export const Empty = (props: { icon?: LucideIcon; title: string; children?: Comp
   </div>
 );
 
-/** It appears late, so that a quick answer causes no flicker. */
+/** A loading skeleton. It appears after a short delay, so that a fast response causes no flicker. */
 export const Loading = ({ lines = 3 }: { lines?: number }) => (
   <div class="loading" role="status" aria-busy="true">
     <span class="unseen">Loading</span>
@@ -38,12 +38,15 @@ export function Failed({ failure: { code, message, isPassing } }: { failure: Fai
 
 interface AnsweredProps<Item> {
   answer: CallState<Item>;
-  /** The height of what is expected, in lines. */
+  /** The height of the loading skeleton, in lines. */
   lines?: number;
   children: (data: Item) => ComponentChildren;
 }
 
-/** Shows an answer of the server, or why there is none. If it is old, the page's banner says so. */
+/**
+ * Renders the response of a server call, or else its error or a loading skeleton. Stale data is still rendered, since
+ * the global banner warns about it.
+ */
 export function Answered<Item>({ answer: { data, failure }, lines = 3, children }: AnsweredProps<Item>) {
   if (data !== undefined) return <>{children(data)}</>;
   return failure ? <Failed failure={failure} /> : <Loading lines={lines} />;

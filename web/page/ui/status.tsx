@@ -1,4 +1,7 @@
-/** How something is doing. A tone is never only a colour: it also has a shape, and a word beside it. */
+/**
+ * Components that show a status. A tone (good, busy, warn, bad or idle) is never shown by colour alone: it also has an
+ * icon, and a text beside it.
+ */
 import './status.css';
 import { CircleCheck, CircleDashed, CircleMinus, OctagonAlert, TriangleAlert } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
@@ -18,14 +21,14 @@ export const Status = ({ tone, word }: Standing) => (
   </span>
 );
 
-/** A short fact, such as a label or a role. */
+/** A short piece of information, such as a label or a role. */
 export const Tag = ({ tone = 'idle', children }: { tone?: Tone; children: ComponentChildren }) => (
   <span class="tag" data-tone={tone}>
     {children}
   </span>
 );
 
-/** A remark that must not be missed. */
+/** A prominent message. */
 export const Notice = ({ tone, children }: { tone: Tone; children: ComponentChildren }) => (
   <div class="notice" data-tone={tone}>
     <ToneIcon tone={tone} />
@@ -34,11 +37,11 @@ export const Notice = ({ tone, children }: { tone: Tone; children: ComponentChil
 );
 
 interface MeterProps {
-  /** Says it in words: "1.2 of 4 GiB of memory used". */
+  /** The meter's text equivalent, such as "1.2 of 4 GiB of memory used". */
   label: string;
-  /** From 0 to 1. */
+  /** The filled fraction, from 0 to 1. */
   share: number;
-  /** A second share, shown as a mark, such as what is reserved. */
+  /** A second fraction that is shown as a mark, such as the reserved amount. */
   mark?: number | undefined;
   tone?: Tone | undefined;
 }

@@ -8,7 +8,10 @@ import { Button } from './button.js';
 export interface Column<Row> {
   header: string;
   cell: (row: Row) => ComponentChildren;
-  /** `wide-only`: left out on a phone. `number` and `actions` stand at the right. The header of `actions` is not shown. */
+  /**
+   * CSS classes. `wide-only` hides the column on a phone. `number` and `actions` align it right, and `actions` also
+   * hides its header.
+   */
   class?: string;
 }
 
@@ -17,9 +20,9 @@ interface TableProps<Row> {
   columns: readonly Column<Row>[];
   rows: readonly Row[];
   keyOf: (row: Row) => string | number;
-  /** A remark below a row, across all columns. Most rows should have none. */
+  /** Renders a note below a row, across all columns. Most rows should have none. */
   noteOf?: (row: Row) => ComponentChildren;
-  /** More rows are shown on request, so that a large cluster draws as fast as a small one. */
+  /** Further rows are shown on request, so that a large cluster renders as fast as a small one. */
   most?: number;
 }
 
@@ -71,7 +74,7 @@ export function Table<Row>({ label, columns, rows, keyOf, noteOf, most = 100 }: 
   );
 }
 
-/** A field for the parameter `q` of the address. */
+/** A search field that is bound to the URL parameter `q`. */
 export const Filter = ({ label }: { label: string }) => (
   <label class="filter">
     <Search />
@@ -87,7 +90,7 @@ export const Filter = ({ label }: { label: string }) => (
   </label>
 );
 
-/** Whether each word of `query` occurs in one of the texts, in any letter case. */
+/** Whether each word of `query` occurs in one of the texts, ignoring case. */
 export function matches(query: string, ...texts: string[]): boolean {
   const all = texts.join('\n').toLowerCase();
   return query

@@ -1,4 +1,7 @@
-/** Sentences of the server, commands, times and differences. All of them stay text. */
+/**
+ * Components for server messages, commands, times and differences. All of them render their input as text, never as
+ * HTML.
+ */
 import './text.css';
 import { ArrowRight, Check, Copy } from 'lucide-preact';
 import { Fragment } from 'preact';
@@ -9,7 +12,10 @@ import { clock, now } from '../link/time.js';
 import { Button } from './button.js';
 import { agoText, sentenceCase } from './words.js';
 
-/** Shows a message of the cluster as a sentence, with the commands that it quotes as code. */
+/**
+ * Renders a message from the cluster as a sentence, and formats the commands that it quotes as code. `stop` is appended
+ * if the message has no final punctuation.
+ */
 export function Sentence({ text, stop = '.' }: { text: string; stop?: string }) {
   const whole = sentenceCase(text) + (/[.?!…:]$/.test(text) ? '' : stop);
   const parts = whole.split(/"((?:swarm|swarmd|docker) [^"]+)"/);
@@ -28,7 +34,7 @@ export function Sentence({ text, stop = '.' }: { text: string; stop?: string }) 
   );
 }
 
-/** A browser would end a line after the dashes of a flag. */
+/** Keeps each command-line flag on one line. A browser would otherwise wrap after its dashes. */
 const Flags = ({ text }: { text: string }) => (
   <>
     {text.split(/((?<= )--?[a-z][a-z-]{0,24})/).map((part, index) =>
@@ -43,7 +49,7 @@ const Flags = ({ text }: { text: string }) => (
   </>
 );
 
-/** A host name or a URL, whose lines end at its dots and slashes. */
+/** Renders a host name or a URL so that it wraps at dots and slashes. */
 export const Address = ({ text }: { text: string }) => (
   <>
     {text.split(/(?<=[^./][./])(?=[^./])/).map((part, index) => (
@@ -63,7 +69,7 @@ export function Command({ text }: { text: string }) {
     setCopied(true);
     clock.after(1_500, () => setCopied(false));
   };
-  // Without TLS, a browser gives no page the clipboard.
+  // Browsers allow clipboard access only in a secure context. Otherwise, select the text for the user to copy.
   const copy = (): void => (isSecureContext ? void navigator.clipboard.writeText(text).then(done, select) : select());
   return (
     <div class="command">
@@ -80,7 +86,7 @@ export function Command({ text }: { text: string }) {
   );
 }
 
-/** "3 min ago", or "in 2 h". Pointing at it shows the date and time. */
+/** Renders "3 min ago" or "in 2 h", with the full date and time as a tooltip. */
 export function Ago({ time }: { time: string | Millis }) {
   const at = typeof time === 'string' ? parseTime(time) : time;
   if (Number.isNaN(at)) return null;
@@ -93,7 +99,7 @@ export function Ago({ time }: { time: string | Millis }) {
 
 const dateAndTime = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'long' });
 
-/** A time to the second, in the reader's zone. */
+/** Renders a time to the second, in the browser's time zone. */
 export const Moment = ({ time }: { time: string }) => (
   <time dateTime={time}>{dateAndTime.format(parseTime(time))}</time>
 );

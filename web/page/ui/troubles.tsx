@@ -1,4 +1,7 @@
-/** What is wrong, what was changed before, and what to do. */
+/**
+ * A card for each group of problems with a common cause, as the health rules report them. It shows what is wrong, which
+ * change preceded it, and what to do.
+ */
 import './troubles.css';
 import { BellOff, History, MapPinOff, ScrollText, Undo2 } from 'lucide-preact';
 import { useState } from 'preact/hooks';
@@ -19,7 +22,7 @@ const TROUBLES_MAX = 5;
 const PROBLEMS_MAX = 4;
 const SUBJECTS = ['service', 'volume', 'node', 'network', 'stack'] as const;
 
-/** Shows nothing if all is well with it. */
+/** Renders the problems of one object, or nothing if it has none. */
 export const TroublesOf = ({ kind, name }: { kind: Subject; name: string }) => (
   <Troubles troubles={troublesOf(kind, name)} />
 );

@@ -1,8 +1,11 @@
-/** Figures and times in few letters. */
+/** Compact formats for numbers, sizes and durations. */
 import { DAY, HOUR, MINUTE, SECOND, type Millis } from '../../../lib/clock.js';
 import { formatBytes, formatSpan, plural } from '../../../lib/format.js';
 
-/** The cluster's messages begin in lower case. Only known first words get a capital, since a name must keep its letters. */
+/**
+ * Messages from the cluster begin in lower case. Only these known first words are capitalized, since the name of an
+ * object must keep its case.
+ */
 const FIRST_WORD =
   /^(an?|the|this|these|there|in|it|its|no|not|all|most|some|only|cannot|invalid|nodes?|managers?|services?|stacks?|tasks?|jobs?|volumes?|networks?|ports?|secrets?|configs?|alerts|updates?|rollback|deploy|stopped|waiting|waits|another|somebody|internal|local)[ :]/;
 
@@ -25,7 +28,7 @@ export function agoText(age: Millis): string {
   return age > 0 ? `${spanText(age)} ago` : `in ${spanText(-age)}`;
 }
 
-/** Keeps two or three digits, and all that stand before the point. */
+/** Keeps two or three significant digits, but never drops digits before the decimal point. */
 export const rounded = (value: number): string =>
   String(value >= 100 ? Math.round(value) : Number(value.toPrecision(value >= 10 ? 3 : 2)));
 
@@ -35,5 +38,6 @@ export const bytesText = (bytes: number): string => formatBytes(bytes, { round: 
 /** Returns "0.25 CPUs". */
 export const cpusText = (cpus: number): string => `${rounded(cpus)}\u00a0${plural(cpus, 'CPU')}`;
 
+/** Returns a text such as "1 task" or "1,200 tasks". */
 export const countText = (count: number, noun: string): string =>
   `${count.toLocaleString('en')} ${plural(count, noun)}`;

@@ -1,4 +1,7 @@
-/** The backups of a volume. Their list is read only on request, since a node must start restic for it. */
+/**
+ * The backups section of a volume's view. The list of stored backups is loaded only on request, since a node must start
+ * restic to read it. A backup is "suspect" if it was empty or had shrunk, and so does not count as good.
+ */
 import { Archive, List } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import type { Backup, Span, VolumeDetail } from '../../protocol/volumes.js';
@@ -71,6 +74,7 @@ const Moments = ({ from, until }: Span) => (
   </span>
 );
 
+/** Shows how much of PostgreSQL's write-ahead log is stored in the backup target, and how much the WAL receiver has. */
 const Lag = ({ stored, received }: { stored: string; received: string }) => (
   <>
     The target has everything up to <Ago time={stored} />

@@ -2,7 +2,10 @@ import type { VolumeSummary } from '../../protocol/volumes.js';
 
 type Facts = Pick<VolumeSummary, 'home' | 'hasDriver' | 'isMissing' | 'lastBackupAt'>;
 
-/** Returns what can be done with a volume's data. A move needs its source. */
+/**
+ * Returns the action that the web UI offers for a volume. A move needs the data on a node that is up (`home`).
+ * Otherwise, only a restore from a backup is possible.
+ */
 export function offerFor({
   home,
   hasDriver,

@@ -1,4 +1,7 @@
-/** The progress and the results of operations on data, for volumes and for whole stacks. */
+/**
+ * Shows the progress and the results of data operations, such as moves, backups and restores, for volumes and for whole
+ * stacks.
+ */
 import type { ComponentChildren } from 'preact';
 import type { Operation, VolumeDetail } from '../../protocol/volumes.js';
 import { Card } from '../ui/layout.js';
@@ -10,9 +13,9 @@ import { OPERATIONS } from './parts.js';
 
 interface UnderWayProps {
   operation: Operation;
-  /** Follows the verb, as in "Restoring shop". */
+  /** The text after the verb, such as "shop" in "Restoring shop". */
   subject?: string;
-  /** Buttons. */
+  /** Buttons for the operation, such as Cancel. */
   children?: ComponentChildren;
 }
 

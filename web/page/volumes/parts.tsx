@@ -1,4 +1,7 @@
-/** What the list of volumes and the view of one share. */
+/**
+ * Components that the list of volumes and the view of a single volume share. A volume's `home` is the node with its
+ * true copy, which is the authoritative copy that tasks use.
+ */
 import type { Operation, Place, VolumeSummary } from '../../protocol/volumes.js';
 import { to } from '../address.js';
 import { troubleWith } from '../ui/standing.js';

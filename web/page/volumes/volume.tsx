@@ -1,4 +1,7 @@
-/** One volume: where its data is, who uses it, and how it is protected. */
+/**
+ * The view of one volume: where its data is, who uses it, and how it is protected. The "true copy" is the authoritative
+ * copy of a local volume, which tasks use. It is on the node `home`.
+ */
 import { ArchiveRestore, ArrowRightLeft } from 'lucide-preact';
 import type { VolumeDetail } from '../../protocol/volumes.js';
 import { ActionButton } from '../actions/act.js';

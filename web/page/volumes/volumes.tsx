@@ -1,4 +1,7 @@
-/** All volumes of which the managers keep a record. */
+/**
+ * The Volumes view: lists all volumes that the managers track. `home` is the node with a volume's true copy, which is
+ * the authoritative copy that tasks use.
+ */
 import { HardDrive } from 'lucide-preact';
 import { groupBy } from '../../../lib/group-by.js';
 import type { VolumeSummary } from '../../protocol/volumes.js';

@@ -1,4 +1,7 @@
-/** The sign-ins of `swarm ui`. They are only in its memory, so they need no majority, and end with it. */
+/**
+ * The sign-ins of `swarm ui`. They exist only in the memory of that process, so they need no quorum, and end when it
+ * exits.
+ */
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
 import { newId } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
@@ -8,7 +11,10 @@ import type { Holder } from '../../../proto/rpc/caller.js';
 import { linkRefused, newToken, signInRefused } from '../../../model/access/sign-ins.js';
 import type { SignIns } from '../../../model/access/sign-ins.js';
 
-/** The page's server calls the manager as the user of the command, so it could not hold the role `deploy` to its limits. */
+/**
+ * The user that a link is for. The role `deploy` is excluded: the server calls the manager with the rights of the user
+ * who runs `swarm ui`, so the limits of that role could not be enforced.
+ */
 export interface Invited {
   name: string;
   role: Exclude<Holder['role'], 'deploy'>;
@@ -27,9 +33,9 @@ interface Entry {
 export class LocalSignIns implements SignIns {
   readonly #clock: Clock;
   readonly #random: Random;
-  /** By hash, the oldest first. */
+  /** Unused links by the hash of their token, the oldest first. */
   readonly #links = new Map<string, { holder: Invited; until: Millis }>();
-  /** By id. */
+  /** Sign-ins by id. */
   readonly #entries = new Map<string, Entry>();
 
   constructor({ clock, random }: { clock: Clock; random: Random }) {
@@ -37,7 +43,7 @@ export class LocalSignIns implements SignIns {
     this.#random = random;
   }
 
-  /** Returns the token for a link. */
+  /** Returns the one-time token for a new sign-in link. */
   invite(holder: Invited): string {
     const [oldest = ''] = this.#links.keys();
     if (this.#links.size >= limits.grants_max) this.#links.delete(oldest);

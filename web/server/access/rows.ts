@@ -6,7 +6,7 @@ import type { Context } from '../context.js';
 import { live, nothing, type Rows } from '../row.js';
 import { localHolders, teamHolders } from './holders.js';
 
-/** No change of the mirror announces a sign-in, so they are looked at every second. */
+/** Sign-ins are polled at least every second, since they cause no change in the cached cluster state (the mirror). */
 const PACE = { least: 500, most: 1_000 };
 
 export const accessRows: Rows<AccessCalls> = {
@@ -20,7 +20,7 @@ async function accessOf(context: Context): Promise<Access> {
     holders.push(...(await teamHolders(context)));
   } catch (error) {
     if (!(error instanceof SwarmError)) throw error;
-    // A daemon that does not know the call has no grants.
+    // A daemon that is too old to know the call has no stored sign-ins, so this is no failure.
     if (error.code !== 'UNIMPLEMENTED') teamFailure = error.message;
   }
   return {

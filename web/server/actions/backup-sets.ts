@@ -1,4 +1,4 @@
-/** `swarm stack backup`, `restore` and `cancel`. */
+/** The web UI's actions for `swarm stack backup`, `restore` and `cancel`. */
 import * as v from 'valibot';
 import { must } from '../../../lib/assert.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -69,7 +69,7 @@ export const backupSetKinds: Kinds<'back-up-stack' | 'restore-stack' | 'cancel-s
         plan: restorePlanOf(request, { ...preview, set }, servicesOf(preview.stack, mirror.state)),
         async run() {
           const { operation_id } = await cluster.restoreStack({ ...request, replace: preview.replaces }, call);
-          // Something to replace has appeared, and the user has not agreed to that.
+          // The restore would now replace something that appeared after the plan, and the user has not agreed to that.
           if (operation_id === '') throw swarmError('PAGE_PLAN_CHANGED', {});
           return {
             text: request.test

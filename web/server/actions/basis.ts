@@ -1,9 +1,15 @@
-/** A run makes its plan again, and continues only if that has the basis of the plan that the user has seen. */
+/**
+ * Detects outdated plans. A plan's basis is a hash of the state that it was made from. Before an action runs, its plan
+ * is made again, and must have the same basis as the plan that the user has seen.
+ */
 import { createHash } from 'node:crypto';
 import { swarmError } from '../../../lib/errors.js';
 import type { Plan } from '../../protocol/actions.js';
 
-/** `facts` must be what the user agrees to. Tasks are not among them, or a crashing service could never be changed. */
+/**
+ * `inputs` must cover what the user agrees to. They must not include tasks, or a crashing service could never be
+ * changed.
+ */
 export const basisOf = (facts: unknown): string =>
   createHash('sha256').update(JSON.stringify(facts)).digest('base64url');
 

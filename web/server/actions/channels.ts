@@ -1,4 +1,4 @@
-/** `swarm alert add`, `test` and `rm`. */
+/** The web UI's actions for `swarm alert add`, `test` and `rm`. */
 import * as v from 'valibot';
 import { swarmError } from '../../../lib/errors.js';
 import { counted } from '../../../lib/format.js';
@@ -9,14 +9,14 @@ import { listChannels } from '../alerts.js';
 import { name } from '../row.js';
 import { change, planOf, swarm, typed, type Kinds } from './kind.js';
 
-/** The usual message of a refusal quotes the value. */
+/** Has custom error messages, since the default ones would quote the URL, which is a secret. */
 const url = v.pipe(
   v.string('it must be text'),
   v.maxLength(limits.channel_url_bytes_max, `it is longer than ${limits.channel_url_bytes_max} bytes`),
   v.trim(),
 );
 
-/** The manager refuses a kind that it does not know. */
+/** Not validated further here, since the manager rejects unknown kinds. */
 const receiver = v.optional(v.custom<ChannelKind>((kind) => typeof kind === 'string' && kind.length < 100));
 
 function named(channels: readonly AlertChannelSummary[], ref: string): AlertChannelSummary {

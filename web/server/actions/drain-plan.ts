@@ -1,4 +1,4 @@
-/** What a drain would do to the tasks of a node, by the scheduler's forecast. */
+/** Describes what a drain would do to a node's tasks, based on the scheduler's forecast. */
 import { hasCode } from '../../../lib/errors.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { naturalOrder } from '../../../lib/human.js';
@@ -12,14 +12,14 @@ import { tasksText, type Effect } from '../../../stackfiles/plan/effects.js';
 import type { Context } from '../context.js';
 import { TASKS_NAMED_MAX } from './stack-plan.js';
 
-/** Returns the moves that `withMoves` would store. */
+/** Returns the volume moves that a drain with `--move-volumes` would start. */
 export async function movesAlong(context: Context, node: Node): Promise<MovePreview[]> {
   const { moves, refusal } = await previewDrainMoves(context, node, await movableVolumes(context));
   if (refusal) throw refusal;
   return moves.flatMap(({ answer }) => answer ?? []);
 }
 
-/** The worst comes first. */
+/** The outcomes that a task can have (`fate`), the worst first. */
 const ORDER: readonly DrainedTask['fate'][] = ['awaits_volume', 'no_place', 'follows_volume', 'moves', 'stops'];
 
 export async function drainEffects(context: Context, node: Node, moves: readonly MovePreview[]): Promise<Effect[]> {
@@ -44,7 +44,7 @@ export async function drainEffects(context: Context, node: Node, moves: readonly
 function effectOf({ fate, reason }: DrainedTask, tasks: readonly DrainedTask[], node: Node): Effect {
   const count = tasksText(tasks.length);
   const list = (word: (task: DrainedTask) => string): string => someOf(tasks.map(word), TASKS_NAMED_MAX);
-  // A global service's task is named after the id of its node.
+  // The name of a global service's task ends with its node's id, which is removed here.
   const names = list(({ name }) => name.replace(`.${node.id}`, ''));
   switch (fate) {
     case 'moves':

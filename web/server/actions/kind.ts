@@ -1,4 +1,7 @@
-/** What each kind of action provides. */
+/**
+ * The interface that each kind of web UI action implements, and helpers for building plans. A plan shows the user what
+ * an action would change before it runs.
+ */
 import * as v from 'valibot';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import type { Action, ActionOf, Change, Outcome, Plan } from '../../protocol/actions.js';
@@ -6,7 +9,7 @@ import type { Context } from '../context.js';
 import type { Shape } from '../row.js';
 import { basisOf } from './basis.js';
 
-/** `run` stores what `plan` shows, and only over the versions that were read for it. */
+/** `run` stores the changes that `plan` shows. It writes only over the object versions that were read for the plan. */
 export interface Prepared {
   plan: Plan;
   run(): Promise<Outcome>;
@@ -14,13 +17,16 @@ export interface Prepared {
 
 export interface Kind<Asked> {
   shape: Shape<Asked>;
-  /** Changes nothing. Throws the error with which the action would be refused, as far as that can be known. */
+  /**
+   * Plans the action without changing anything. Throws the error that the action would fail with, as far as that can be
+   * predicted.
+   */
   prepare(action: Asked, context: Context): Promise<Prepared>;
 }
 
 export type Kinds<Names extends Action['kind']> = { [Name in Names]: Kind<ActionOf<Name>> };
 
-/** What a user types or pastes. It may be empty. */
+/** A schema for text that a user types or pastes. The text is trimmed, and may be empty. */
 export const typed = (most: number): Shape<string> => v.pipe(v.string(), v.maxLength(most), v.trim());
 
 export const revision = v.exactOptional(v.pipe(v.number(), v.safeInteger(), v.minValue(1)));
@@ -35,7 +41,7 @@ export function change(verb: Change['verb'], kind: string, name: string, more: P
   return { verb, kind, name, why: '', differences: [], effects: [], ...more };
 }
 
-/** `facts`: as for `basisOf`. */
+/** `basisInputs` is the state that the plan depends on. The action is refused if that state changes before it runs. */
 export function planOf(command: string, facts: unknown, parts: Partial<Omit<Plan, 'command' | 'basis'>>): Plan {
   return {
     command,
@@ -48,7 +54,7 @@ export function planOf(command: string, facts: unknown, parts: Partial<Omit<Plan
   };
 }
 
-/** `why`: the sentence that says how the cluster is already. */
+/** For an action that would change nothing. `message` says that the cluster is already in the requested state. */
 export const needless = (command: string, why: string, warnings: readonly string[] = []): Prepared => ({
   plan: planOf(command, 'needless', { isNothing: true, notes: [why], warnings: [...warnings] }),
   run: () => Promise.resolve({ text: why }),

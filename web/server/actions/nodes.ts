@@ -1,4 +1,4 @@
-/** `swarm node update --availability`. */
+/** The web UI's action for `swarm node update --availability`. */
 import * as v from 'valibot';
 import { swarmError } from '../../../lib/errors.js';
 import { someOf } from '../../../lib/some-of.js';
@@ -47,7 +47,8 @@ export const nodeKinds: Kinds<'set-availability'> = {
       const differences = isSame ? [] : [{ key: 'availability', old: node.spec.availability, new: availability }];
       const effects = availability === 'drain' ? await drainEffects(context, node, moves) : [];
       const ofDrain = availability === 'drain' ? await forecastDrain(context, node) : [];
-      // The drain knows nothing of moves that are yet to be stored.
+      // The drain's forecast does not know about the volume moves, which are not stored yet, so their downtimes take
+      // precedence.
       const downtimes = new Map(
         [...ofDrain, ...moves.flatMap((move) => move.downtimes)].map((one) => [one.service, one]),
       );

@@ -1,4 +1,4 @@
-/** `swarm service promote` and `swarm stack promote`. */
+/** The web UI's actions for `swarm service promote` and `swarm stack promote`. */
 import * as v from 'valibot';
 import { swarmError } from '../../../lib/errors.js';
 import { collect } from '../../../lib/listing.js';

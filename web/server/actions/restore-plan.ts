@@ -1,4 +1,7 @@
-/** Translates the restore of a backup set into the managers' request, and their dry run into a plan. Pure. */
+/**
+ * Converts the action that restores a backup set to the managers' request, and the result of their dry run to a plan.
+ * Pure.
+ */
 import { someOf } from '../../../lib/some-of.js';
 import { describeDowntime } from '../../../model/disruption/words.js';
 import { checkStackName } from '../../../model/stack/name.js';
@@ -8,7 +11,7 @@ import type { BackupSet, Service } from '../../../proto/types.js';
 import type { ActionOf, Change, Plan } from '../../protocol/actions.js';
 import { change, planOf, swarm, utcText } from './kind.js';
 
-/** Throws INVALID_FIELD, also for a copy without a name: to the managers, that would be a restore in place. */
+/** Throws INVALID_FIELD, also for a copy without a name, which the managers would treat as a restore in place. */
 export function restoreRequestOf(action: ActionOf<'restore-stack'>): RestoreStackRequest {
   const { stack, set, mode } = action;
   return {
@@ -28,7 +31,7 @@ export function restoreRequestOf(action: ActionOf<'restore-stack'>): RestoreStac
 
 const VERBS: Partial<Record<string, Change['verb']>> = { create: 'create', load: 'create', remove: 'remove' };
 
-/** `live`: the services that the restore replaces. */
+/** `live`: the existing services that the restore replaces. */
 export function restorePlanOf(
   request: RestoreStackRequest,
   { set, stack, steps, warnings, downtimes, replaces }: RestoreStackResponse & { set: BackupSet },
@@ -36,7 +39,8 @@ export function restorePlanOf(
 ): Plan {
   const time = utcText(set.time);
   const kept = steps.filter(({ action }) => action === 'keep').map(({ kind, name }) => `${kind} ${name}`);
-  // The details name nodes, whose choice follows their load.
+  // The steps' details are left out of the plan's hash: they name nodes, and the choice of nodes varies with their
+  // load.
   const facts = [
     steps.map(({ action, kind, name }) => [action, kind, name]),
     warnings,

@@ -1,4 +1,4 @@
-/** `swarm service rollback` and `swarm stack rollback`. */
+/** The web UI's actions for `swarm service rollback` and `swarm stack rollback`. */
 import * as v from 'valibot';
 import { must } from '../../../lib/assert.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -63,7 +63,7 @@ export const rollbackKinds: Kinds<'roll-back' | 'roll-back-stack'> = {
   },
 };
 
-/** Returns the stack whose deploy has brought the service's version, if that deploy is still under way. */
+/** Returns the stack whose deploy created the service's current version, if that deploy is still in progress. */
 async function stackThatDeploys(context: Context, service: Service): Promise<string | undefined> {
   const stack = rollbackScope(service)?.stack;
   if (!stack) return undefined;
@@ -71,7 +71,7 @@ async function stackThatDeploys(context: Context, service: Service): Promise<str
   return last?.cause === 'deployed' && isUnderWay(last) ? stack : undefined;
 }
 
-/** A rollback of one service would leave the rest of the release running. */
+/** Rolls back the whole stack, since rolling back one service would leave the rest of the release running. */
 async function abortOfDeploy(context: Context, stack: string, { spec }: Service, to?: number): Promise<Prepared> {
   const why = `service ${spec.name} is part of the deploy of stack ${stack}, which is under way`;
   if (to) throw swarmError('USAGE', { why: `${why}. Roll back the whole stack, or wait for the end of the deploy` });

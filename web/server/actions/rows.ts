@@ -18,7 +18,9 @@ import { silenceKinds } from './silences.js';
 import { variableKinds } from './variables.js';
 import { volumeKinds } from './volumes.js';
 
-/** All kinds of action. The compiler demands an entry for each. */
+/**
+ * Handles the calls that plan and run the web UI's actions. The compiler requires a handler for each kind of action.
+ */
 const KINDS: Kinds<Action['kind']> = {
   ...serviceKinds,
   ...rollbackKinds,
@@ -36,7 +38,10 @@ const kindOf = (name: Action['kind']): Kind<Action> => KINDS[name];
 const withKind = v.object({ kind: v.picklist(Object.keys(KINDS) as Action['kind'][]) });
 const action: Shape<Action> = v.lazy((input) => (v.is(withKind, input) ? kindOf(input.kind).shape : v.never()));
 
-/** Plans also read the mirror, which hides nothing. So a role gets none for an action that it may not run. */
+/**
+ * Checks the role even for a plan, since plans read the server's cached cluster state (the mirror), in which no values
+ * are hidden.
+ */
 async function prepare(asked: Action, context: Context): Promise<Prepared> {
   const { user, mirror, call } = context;
   if (user.role !== 'admin') await mirror.loaded(call.signal);

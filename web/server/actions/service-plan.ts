@@ -1,4 +1,4 @@
-/** The plan of a change of one service. */
+/** Builds the plan for an action that changes one service: the differences, the effects on tasks, and warnings. */
 import { collect } from '../../../lib/listing.js';
 import { maskedDifferences } from '../../../model/access/passwords.js';
 import { describeDowntime } from '../../../model/disruption/words.js';
@@ -15,7 +15,7 @@ import type { Context } from '../context.js';
 import { change, planOf } from './kind.js';
 import { TASKS_NAMED_MAX } from './stack-plan.js';
 
-/** The scheduler places each task of a forecast, and a digit too many in a field must not keep a manager busy. */
+/** A forecast makes the scheduler place every task. A typo in the number of replicas must not keep a manager busy. */
 const FORECAST_TASKS_MAX = 10_000;
 
 export const forecastSpecs = (context: Context, specs: ServiceSpec[], is_rollback = false): Promise<Forecast> =>
@@ -32,7 +32,7 @@ export async function differencesOf(
   next: ServiceSpec,
 ): Promise<Difference[]> {
   const networks = await collect((await cluster.listNetworks({ filters: {} }, call)).networks);
-  // A restart is no setting. It shows among the effects.
+  // Ignore `force_update`: a restart is not a setting, and is listed among the effects.
   const unforced = { ...next, task_template: { ...next.task_template, force_update: old.task_template.force_update } };
   return maskedDifferences(serviceDifferences(withNetworkNames(old, networks), withNetworkNames(unforced, networks)));
 }

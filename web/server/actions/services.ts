@@ -1,4 +1,4 @@
-/** `swarm service scale` and `swarm service update`. */
+/** The web UI's actions for `swarm service scale` and `swarm service update`. */
 import * as v from 'valibot';
 import { swarmError } from '../../../lib/errors.js';
 import { counted } from '../../../lib/format.js';

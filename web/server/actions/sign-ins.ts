@@ -1,10 +1,14 @@
-/** `swarm ui revoke`, and the same for a sign-in of `swarm ui`, for which there is no command. */
+/**
+ * The web UI's action for `swarm ui revoke` and `swarm access revoke`. It also ends the local sign-ins of `swarm ui`,
+ * for which there is no command.
+ */
 import * as v from 'valibot';
 import { localHolders, teamHolders } from '../access/holders.js';
 import { name } from '../row.js';
 import { change, needless, planOf, swarm, type Kinds } from './kind.js';
 
 const SIGN_IN = { kind: 'sign-in of', note: 'its open tabs and terminals close at once', noun: 'ui' };
+/** `noun` is the `swarm` subcommand that revokes this kind of access. */
 const WORDS = {
   local: SIGN_IN,
   team: SIGN_IN,

@@ -1,4 +1,4 @@
-/** `swarm alert silence` and `swarm alert unsilence`. */
+/** The web UI's actions for `swarm alert silence` and `swarm alert unsilence`. */
 import * as v from 'valibot';
 import { nanosToMillis, parseTime } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';

@@ -1,4 +1,4 @@
-/** The plan of a deploy or a rollback, as the page shows it. */
+/** Converts the plan of a stack's deploy or rollback to the form that the web UI shows. */
 import { maskedDifferences } from '../../../model/access/passwords.js';
 import { describeDowntime } from '../../../model/disruption/words.js';
 import { lastRequested } from '../../../model/revision/stack-history.js';
@@ -38,7 +38,7 @@ export async function stackPlanOf(access: RuleAccess, planned: Planned, command:
   };
 }
 
-/** The leader carries out the revision, so there is no need to watch it. */
+/** Stores the revision, and returns without following it, since the leader rolls it out by itself. */
 export async function handToLeader(context: Context, planned: Planned, options: DeployOptions = {}): Promise<void> {
   const onInterrupt = (interrupt: () => void) => context.clock.after(0, interrupt);
   await deploy({ ...context, onInterrupt }, planned, options, () => undefined);

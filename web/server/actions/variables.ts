@@ -1,4 +1,4 @@
-/** `swarm stack env set` and `swarm stack env rm`. */
+/** The web UI's actions for `swarm stack env set` and `swarm stack env rm`. */
 import * as v from 'valibot';
 import { limits } from '../../../lib/limits.js';
 import { parseVariableName } from '../../../model/variables/names.js';
@@ -62,7 +62,7 @@ async function prepared(
   const { changes, notes, warnings } = await stackPlanOf(context, planned, command);
   if (before === after && changes.length === 0) return needless(command, `variable ${variable} stays as it is`);
   const own = change(before === undefined ? 'create' : after === undefined ? 'remove' : 'update', 'variable', variable);
-  // Each preview makes up another id for the new value, so the basis goes by the words of the plan.
+  // Each preview generates a different id for the new value, so the plan's hash uses the displayed differences instead.
   const facts = [before, changes.map((one) => [one.name, one.differences])];
   return {
     plan: planOf(command, facts, {

@@ -1,4 +1,4 @@
-/** `swarm volume move` and `restore`. */
+/** The web UI's actions for `swarm volume move` and `restore`. */
 import * as v from 'valibot';
 import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
 import { someOf } from '../../../lib/some-of.js';
@@ -74,7 +74,7 @@ export const volumeKinds: Kinds<'move-volume' | 'restore-volume'> = {
         }),
         async run() {
           const backup = { target: '', snapshot, cluster_id: '', volume_id: '', at: '', allow_partial: false };
-          // Without `replace`, the managers refuse if the data is back.
+          // Without `replace`, the managers refuse the restore if the lost data has reappeared.
           const request = {
             ref: exactRef(volume),
             node,

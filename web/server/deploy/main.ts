@@ -1,10 +1,10 @@
-/** The process that reader.ts starts. It answers one upload, and ends. */
+/** The child process that reader.ts starts. It parses one uploaded stack, sends the result, and exits. */
 import { getPriority, setPriority } from 'node:os';
 import { messageOf } from '../../../lib/errors.js';
 import { setOwnOomScore } from '../../../lib/oom-score.js';
 import { readUpload, type Reading, type UploadToRead } from './read-upload.js';
 
-/** A text says why the files could not be read at all. */
+/** A string is an error message that says why the files could not be read at all. */
 export type ReaderAnswer = Reading | string;
 
 function answerTo(upload: UploadToRead): ReaderAnswer {
@@ -15,7 +15,8 @@ function answerTo(upload: UploadToRead): ReaderAnswer {
   }
 }
 
-// An upload decides how much this process uses, so it does not keep swarmd's priority.
+// The upload determines how much CPU and memory this process uses, so give up swarmd's priority and its protection from
+// the OOM killer.
 setOwnOomScore(0);
 if (getPriority() < 0) setPriority(0);
 process.once('message', (upload: UploadToRead) => process.send?.(answerTo(upload)));

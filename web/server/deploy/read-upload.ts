@@ -1,4 +1,7 @@
-/** Reads an upload as `swarm stack deploy` reads files. It may take long, so only main.ts calls it. */
+/**
+ * Parses and checks an uploaded stack, as `swarm stack deploy` does with local files. This may take long, so it runs
+ * only in the child process of main.ts.
+ */
 import { dirname } from 'node:path';
 import { cut } from '../../../lib/cut.js';
 import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
@@ -117,7 +120,7 @@ function remarksOf({ problems, unset, warnings, warningPlaces }: ExaminedStack, 
   ];
 }
 
-/** Aliases and variables can make a few lines stand for much more. */
+/** Checks the expanded stack, since YAML aliases and variables can make a few lines expand enormously. */
 function whyTooLarge({ services, networks, secrets, configs }: StackSpecs): string | undefined {
   const { page_stack_objects_max: most, page_stack_bytes_max: bytes, page_upload_bytes_max: dataBytes } = limits;
   const payloads = [...secrets, ...configs];

@@ -1,6 +1,7 @@
 /**
- * Has an upload read by a process of its own. Reading is one long step, and a few lines of aliases, includes or variables
- * can stand for gigabytes. The server may be a manager, which must neither pause for that nor run out of memory.
+ * Parses an uploaded stack in a child process, with time and memory limits. Parsing is one long synchronous step, and a
+ * few lines of aliases, includes or variables can expand to gigabytes. The server may be a manager, which must neither
+ * block on that nor run out of memory.
  */
 import { fork } from 'node:child_process';
 import { join } from 'node:path';
@@ -12,7 +13,7 @@ import { STATIC_FOLDER } from '../static-folder.js';
 import type { Reading, UploadToRead } from './read-upload.js';
 import type { ReaderAnswer } from './main.js';
 
-/** scripts/bundle.ts puts it at the same place. */
+/** scripts/bundle.ts puts the program at the same relative path. */
 const PROGRAM = join(STATIC_FOLDER, '../server/deploy/main.js');
 
 interface Budget {
@@ -21,10 +22,10 @@ interface Budget {
 }
 const BUDGET: Budget = { ms: limits.page_reading_ms, mib: limits.page_reading_mib };
 
-/** One reader at a time, so that all tabs together take one processor at most. */
+/** Only one child process runs at a time, so that all tabs together use at most one CPU. */
 const mutex = new Mutex();
 
-/** Throws PAGE_STACK_TOO_LARGE and PAGE_FILES_UNREAD. Aborting `signal` ends the reader. */
+/** Throws PAGE_STACK_TOO_LARGE and PAGE_FILES_UNREAD. Aborting `signal` kills the child process. */
 export const read = (upload: UploadToRead, clock: Clock, signal: AbortSignal, budget = BUDGET): Promise<Reading> =>
   mutex.run(() => readApart(upload, clock, signal, budget));
 
@@ -57,7 +58,7 @@ async function readApart(
           ? reject(tooLarge(`more than ${mib} MiB of memory`))
           : resolve(`the process that parses them exited with ${killedBy ?? String(code)}`),
       );
-      // A reader that is gone before it has all of the upload is reported when it closes.
+      // Ignore send errors. If the child exits before it has the whole upload, the `close` handler reports that.
       reader.send(upload, () => undefined);
     });
     if (typeof answer === 'string') throw swarmError('PAGE_FILES_UNREAD', { why: answer });

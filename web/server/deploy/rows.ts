@@ -1,4 +1,4 @@
-/** `swarm stack deploy` with the files of a tab. */
+/** Handles the web UI's deploy calls: `swarm stack deploy` with files that the browser has uploaded. */
 import * as v from 'valibot';
 import { SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -48,7 +48,7 @@ export const deployRows: Rows<DeployCalls> = {
       const { plan, planned } = await prepare(asked, context);
       checkBasis(plan, asked.basis);
       const { revision } = await deploy(context, planned, asked, (progress) => {
-        // The plan has shown the warnings of the check.
+        // The user has already seen the warnings of the check in the plan.
         if (progress.type !== 'checked') for (const line of linesOf(progress)) channel.write({ line });
       });
       channel.write({ stored: { stack: planned.plan.stack, revision: revision?.number ?? 0 } });
@@ -56,7 +56,10 @@ export const deployRows: Rows<DeployCalls> = {
   },
 };
 
-/** The name of the stack may be in its files, so they are read twice. */
+/**
+ * Reads the files twice if the stack has stored variables, since the stack's name may be known only after the first
+ * read.
+ */
 async function readWithStored(asked: Upload, context: Context): Promise<Reading> {
   const { clock, call } = context;
   const alone = await read(asked, clock, call.signal);
@@ -97,7 +100,7 @@ function commandOf(asked: Deployment, stack: string, env: ReadonlyMap<string, st
     ...(asked.rollbackOnFailure ? ['--rollback-on-failure'] : []),
   ];
   const command = swarm('stack', 'deploy', ...flags, stack);
-  // Unlike a shell, `env` takes any name.
+  // Unlike a shell's own assignments, the `env` command accepts any variable name.
   return env.size === 0
     ? command
     : ['env', ...[...env].map(([key, value]) => shellQuote(`${key}=${maskedValue(key, value)}`)), command].join(' ');

@@ -1,20 +1,26 @@
-/** The only file system that an uploaded stack sees. A path is just a key of the upload, wherever it points. */
+/**
+ * The virtual file system that an uploaded stack is read from. A path is only a key into the upload, so it can never
+ * reach the server's disk.
+ */
 import { normalize, relative, resolve } from 'node:path';
 import { decodeText } from '../../../lib/decode-text.js';
 import { swarmError } from '../../../lib/errors.js';
 import type { Checked, Upload } from '../../protocol/deploy.js';
 
-/** The loader makes paths absolute. This folder is so deep that "../file" and "/file" stay apart. */
+/**
+ * The stack file loader makes paths absolute. The virtual working folder is nested this deep so that "../file" and
+ * "/file" resolve to different paths.
+ */
 const DEPTH = 16;
 const LEVEL = '.upload';
 const FOLDER = `/${LEVEL}`.repeat(DEPTH);
-/** A path within that folder or above it, as the loader's messages quote it. */
+/** Matches the prefix of a path in or above the virtual folder, as it appears in the loader's messages. */
 const QUOTED = /\/?((?:\.upload\/)+)/g;
 
 export class UploadedFiles {
   readonly #files: ReadonlyMap<string, { path: string; bytes: Uint8Array }>;
   readonly #used = new Set<string>();
-  /** Whether it is required, by path. */
+  /** The missing files that were looked up: whether each is required, by path. */
   readonly #wanted = new Map<string, boolean>();
 
   constructor(files: Upload['files']) {
@@ -50,8 +56,8 @@ export class UploadedFiles {
   }
 
   /**
-   * Returns the upload's path for the name of a file in a problem. The loader shortens paths in the current folder, and
-   * names an env file as it is written, wherever the file that names it is.
+   * Maps a file name in one of the loader's problems to the path in the upload. The loader shortens paths in the
+   * current folder, and reports an env file as it was written, regardless of which file refers to it.
    */
   pathOf(name: string): string | undefined {
     const file = this.#files.get(located(name)) ?? this.#files.get(resolve(name));
@@ -62,7 +68,7 @@ export class UploadedFiles {
   }
 }
 
-/** Returns the absolute path that the loader knows a file by. */
+/** Returns the absolute path under which the loader sees a file. */
 export const located = (path: string): string => resolve(FOLDER, path);
 
 function named(path: string): string {
@@ -70,6 +76,6 @@ function named(path: string): string {
   return whole.startsWith(`/${LEVEL}/`) ? relative(FOLDER, whole) : whole;
 }
 
-/** Returns a message of the loader with the paths that the user knows. */
+/** Replaces the virtual paths in a message of the loader with the paths that the user knows. */
 export const withOwnPaths = (text: string): string =>
   text.replace(QUOTED, (_, levels: string) => '../'.repeat(Math.max(0, DEPTH - levels.length / (LEVEL.length + 1))));

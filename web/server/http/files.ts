@@ -1,4 +1,6 @@
-/** The page's own files, as scripts/page.ts has built them. They are the same for everybody, and need no sign-in. */
+/**
+ * The web UI's static files, as scripts/page.ts has built them. They are the same for all users, and need no sign-in.
+ */
 import { createHash } from 'node:crypto';
 import { readdir, readFile } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
@@ -24,7 +26,7 @@ export interface File {
 }
 
 export class Files {
-  /** Differs if any file does, since the first page names the others with their hashes. */
+  /** A hash that changes if any file does, since index.html refers to the other files by their hashes. */
   readonly build: string;
   readonly #byName: ReadonlyMap<string, File>;
   readonly #first: File;
@@ -35,7 +37,10 @@ export class Files {
     this.build = createHash('sha256').update(this.#first.plain).digest('hex').slice(0, 16);
   }
 
-  /** Reads all files now. So no request names a path on the disk, and an upgrade does not change a running server. */
+  /**
+   * Reads all files into memory. So no request can name a path on the disk, and an upgrade does not affect a running
+   * server.
+   */
   static async load(): Promise<Files> {
     const byName = new Map<string, File>();
     for (const name of await readdir(STATIC_FOLDER)) {
@@ -47,7 +52,7 @@ export class Files {
     return new Files(byName);
   }
 
-  /** Every other path is that of a view. */
+  /** Any path outside /static/ belongs to a view, and gets index.html. */
   at(path: string): File | undefined {
     return path.startsWith(PREFIX) ? this.#byName.get(path.slice(PREFIX.length)) : this.#first;
   }

@@ -1,6 +1,6 @@
 /**
- * The port of the page. It limits what strangers can cost, refuses what guards.ts forbids, and passes the rest to the
- * page. Whoever creates it makes its server listen.
+ * The HTTP or HTTPS server of the web UI. It limits the resources that unauthenticated clients can use, rejects the
+ * requests that guards.ts forbids, and passes all others to the `WebUiServer`. The caller must make `server` listen.
  */
 import * as http from 'node:http';
 import * as https from 'node:https';
@@ -24,12 +24,12 @@ const SERVER_OPTIONS = {
 };
 const TLS_OPTIONS = { minVersion: 'TLSv1.2', handshakeTimeout: limits.page_request_ms } as const;
 const TEXT = 'text/plain; charset=utf-8';
-/** A browser that is told that there is no page at present asks again after this many seconds. */
+/** While the web UI is unavailable, browsers are told to reload after this many seconds. */
 const REFRESH_S = 5;
 
 export interface FrontOptions {
   entrance: Entrance;
-  /** Throws PAGE_UNAVAILABLE while there is none. */
+  /** Returns the current server. Throws PAGE_UNAVAILABLE while there is none. */
   page: () => PageServer;
   log: Log;
 }
@@ -62,7 +62,7 @@ export class Front {
     });
   }
 
-  /** Uses this certificate for new connections. Throws if it is invalid, or does not belong to the key. */
+  /** Uses this certificate for new connections. Throws if the certificate is invalid, or does not match the key. */
   present(pair: Pick<SecureContextOptions, 'cert' | 'key'>): void {
     assert(this.server instanceof https.Server, 'only a front with TLS has a certificate');
     this.server.setSecureContext({ ...TLS_OPTIONS, ...pair });
@@ -106,7 +106,7 @@ export class Front {
   }
 }
 
-/** Answers on a connection that no longer belongs to the HTTP server. */
+/** Writes an error response to a socket that the HTTP server no longer manages. */
 function refuse(socket: Socket, { httpStatus, message }: SwarmError): void {
   const head = [
     `HTTP/1.1 ${httpStatus} ${http.STATUS_CODES[httpStatus]}`,

@@ -1,12 +1,12 @@
-/** What keeps other sites, and services on the same host, from using a browser against the page. */
+/** Prevents other websites, and services on the same host, from attacking the web UI through a user's browser. */
 import type { IncomingMessage } from 'node:http';
 import { BlockList, isIPv6 } from 'node:net';
 import { swarmError } from '../../../lib/errors.js';
 import type { Subnet } from '../../../model/access/page-flags.js';
 
-/** How browsers reach the page. */
+/** How browsers reach the web UI: on loopback, directly over TLS, or through a reverse proxy. */
 export type Entrance = ({ kind: 'loopback' | 'tls' } | { kind: 'proxy'; proxies: BlockList }) & {
-  /** Returns the names and addresses under which they may ask for it, in lower case. */
+  /** Returns the host names and addresses that requests may use, in lower case. */
   names: () => readonly string[];
 };
 
@@ -20,7 +20,10 @@ export function proxiedEntrance(subnets: readonly Subnet[], names: Entrance['nam
 
 const familyOf = (address: string): 'ipv4' | 'ipv6' => (isIPv6(address) ? 'ipv6' : 'ipv4');
 
-/** The terminal and the editor write styles of their own. Trusted types make the browser refuse `innerHTML`. */
+/**
+ * Inline styles are allowed, since the terminal and the editor write their own. Trusted types make the browser refuse
+ * `innerHTML`.
+ */
 const POLICY = [
   "default-src 'none'",
   "script-src 'self'",
@@ -34,7 +37,7 @@ const POLICY = [
   "trusted-types 'none'",
 ].join('; ');
 
-/** Part of every answer. */
+/** Sent with every response. */
 export const GUARD_HEADERS = new Map([
   ['content-security-policy', POLICY],
   ['cross-origin-opener-policy', 'same-origin'],
@@ -44,8 +47,10 @@ export const GUARD_HEADERS = new Map([
 ]);
 
 /**
- * Refuses a request for another name, which a site could point at this address. Any port is allowed, for `ssh -L`.
- * Refuses a request by a page of another origin. There, port and scheme count, since services publish ports on this host.
+ * Rejects a request with an unknown Host header, since another site could point its name at this address (DNS
+ * rebinding). Any port is allowed there, for `ssh -L`.
+ * Also rejects cross-origin requests. For the origin, port and scheme must match too, since services publish ports on
+ * this host.
  */
 export function checkRequest({ headers, socket }: IncomingMessage, entrance: Entrance): void {
   const address = socket.remoteAddress ?? '';

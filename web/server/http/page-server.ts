@@ -1,4 +1,4 @@
-/** What the page's port serves: its files, the sign-in, and the WebSocket of each tab. */
+/** Serves the web UI: its static files, the sign-in route, and the WebSocket of each browser tab. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { WebSocketServer } from 'ws';
@@ -37,7 +37,7 @@ export class PageServer {
     this.#tabs = new Tabs(backend, { host, version, build: files.build });
   }
 
-  /** Answers all but the request for a WebSocket. Throws before it has written anything. */
+  /** Handles all requests except WebSocket upgrades. If it throws, it has not written a response yet. */
   async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const path = pathOf(request);
     if (path === SIGN_IN_PATH) return this.#answerSignIn(request, response);
@@ -46,7 +46,7 @@ export class PageServer {
     sendFile(file, request, response);
   }
 
-  /** Returns who asks for a WebSocket. Throws SIGN_IN_REFUSED. */
+  /** Returns the user who requests a WebSocket. Throws SIGN_IN_REFUSED. */
   async signInOf(request: IncomingMessage): Promise<Holder> {
     if (pathOf(request) !== SOCKET_PATH) throw noRoute(request);
     const offered = (request.headers['sec-websocket-protocol'] ?? '').split(',').map((each) => each.trim());
@@ -63,7 +63,7 @@ export class PageServer {
     });
   }
 
-  /** Ends the connections of all tabs, and opens no more. */
+  /** Closes the connections of all tabs, and accepts no new ones. */
   close(): void {
     this.#sockets.close();
     this.#tabs.close();

@@ -1,4 +1,4 @@
-/** Counts the matches of a query over time. */
+/** Counts the matches of a log query in equal time buckets, for the histogram of the log view. */
 import { parseTime, SECOND, type Millis } from '../../../lib/clock.js';
 import { stampAt } from '../../../lib/log-stamp.js';
 import type { LogCounts, LogQuery } from '../../protocol/logs.js';
@@ -28,7 +28,10 @@ export async function countMatches(query: LogQuery, context: Context, channel: C
   channel.write({ ...answer, gaps: gaps.slice(0, GAPS_MAX).map(spanOf), isComplete: true });
 }
 
-/** Returns a time just before the first match that gives each span whole seconds, or `end` if nothing matches. */
+/**
+ * Returns a time just before the first match, chosen so that each bucket lasts whole seconds. Returns `end` if nothing
+ * matches.
+ */
 async function beginning(query: LogQuery, end: Millis, context: Context): Promise<Millis> {
   let first: Millis | undefined;
   await search(query, { limit: 1 }, context, ({ lines: [line] = [] }) => {

@@ -1,4 +1,7 @@
-/** Turns what the managers send into entries with positions. */
+/**
+ * Converts log lines and timeline entries from the managers to the entries of the log view. Each entry gets a position:
+ * a timestamp with a tie-breaker, which sorts as text.
+ */
 import { FIRST_STAMP, stampOf } from '../../../lib/log-stamp.js';
 import { maskedEntry } from '../../../model/access/passwords.js';
 import { sentenceOf, toneOf } from '../../../model/timeline/sentences.js';
@@ -11,7 +14,10 @@ import { entryFor } from '../../../model/access/open-keys.js';
 
 export const LINE_BYTES_MAX = 32 * 1024;
 
-/** Takes the lines of one task in their order. Podman gives the same time to several, so they are counted. */
+/**
+ * Assigns positions to the lines of one task, which must be passed in order. Podman gives several lines the same
+ * timestamp, so a counter tells them apart.
+ */
 export class TaskLines {
   #time = FIRST_STAMP;
   #count = 0;
@@ -34,11 +40,15 @@ const TYPES = ['service', 'update', 'canary', 'deploy', 'job', 'task.failed', 't
 
 export interface EventQuery extends Partial<Pick<TimelineRequest, 'since' | 'until' | 'limit' | 'follow'>> {
   source: LogSource;
-  /** Whether the reader gets the task's own lines, and so needs no kept ones. */
+  /**
+   * Whether the reader gets the task's own log lines, and so does not need the last lines that the timeline has saved.
+   */
   hasLines: (taskId: string) => boolean;
 }
 
-/** Calls `take` for each entry of the timeline that names the source, without an event if it is of no interest. */
+/**
+ * Calls `onEntry` for each timeline entry that names the source. `event` is undefined if the entry should not be shown.
+ */
 export function readEvents(
   { cluster, call, user }: Pick<Context, 'cluster' | 'call' | 'user'>,
   { source, hasLines, ...range }: EventQuery,
@@ -62,7 +72,7 @@ export function readEvents(
   });
 }
 
-/** A service, a stack and a node may have the same name. */
+/** The timeline matches subjects only by name, but a service, a stack and a node may have the same name. */
 const isOf = ({ kind, name }: LogSource, entry: TimelineEntry): boolean =>
   name === (kind === 'task' ? entry.subject?.id : entry[kind]);
 

@@ -1,4 +1,4 @@
-/** Follows a search by asking again for the last seconds. */
+/** Streams the new matches of a log search, by repeatedly searching the last few seconds. */
 import { sleep, type Millis } from '../../../lib/clock.js';
 import { stampAt, type Stamp } from '../../../lib/log-stamp.js';
 import { byPosition, type LogEntry, type LogFollowRequest, type LogPart, type Position } from '../../protocol/logs.js';
@@ -8,11 +8,11 @@ import { findLines, NOTICES_MAX } from './search.js';
 import { tasksIn } from './source.js';
 
 const ASK_EVERY: Millis = 1_500;
-/** While there are more matches than a page. */
+/** The polling interval while there are more matches than fit in one page. */
 const HURRY: Millis = 100;
-/** A line may be found this long after its time, since a node was busy or its clock is behind. */
+/** A line may become searchable this long after its timestamp, if its node was busy or the node's clock is behind. */
 const LATE_MAX: Millis = 10_000;
-/** After full pages for this long, it skips to the present. */
+/** If every page has been full for this long, the search skips ahead to the present. */
 const BEHIND_MAX: Millis = 10_000;
 const SKIPPED = 'some matches are left out here, since they arrived faster than the web UI could load them';
 
@@ -27,7 +27,7 @@ export async function followSearch(
   const { clock, call, mirror } = context;
   let since = later(query.since, stampAt(Math.min(searchedAt, clock.now()) - LATE_MAX));
   let sent = new Set<Position>();
-  // A notice stays, since the lines of that time do not come later.
+  // Notices are never removed, since the lines that were missed are not sent later.
   const notices = new Set<string>();
   for (let keptUpAt = clock.monotonic(); ;) {
     const askedAt = clock.now();

@@ -1,4 +1,7 @@
-/** Sends the new lines of the engines and new events in batches, at a pace that a tab can show. */
+/**
+ * Streams new log lines from the engines, and new timeline events, to a browser tab. They are batched at a rate that
+ * the tab can display.
+ */
 import { sleep, type Millis } from '../../../lib/clock.js';
 import { hasCode } from '../../../lib/errors.js';
 import type { LogLine as StoredLine } from '../../../proto/gen/swarm/v1/LogLine.js';
@@ -21,12 +24,12 @@ import { NOTICES_MAX } from './search.js';
 import { logTask, refOf, servicesOf, TAIL_MIN, tailOf, tasksIn } from './source.js';
 
 const BATCH_EVERY: Millis = 100;
-/** Reading pauses when a batch has this much. */
+/** Reading pauses when a batch reaches either limit. */
 const [BATCH_LINES, BATCH_BYTES] = [1_000, 256 * 1024];
-/** After all batches have been full for this long, the reader skips to the present. */
+/** If every batch has been full for this long, the follower skips ahead to the present. */
 export const BEHIND_MAX: Millis = 10_000;
 const EVENTS_MAX = 200;
-/** Those of the call before hold until the managers have had time to repeat them. */
+/** The tab keeps the notices of its previous call for this long, so that the managers have time to repeat them. */
 const NOTICES_AFTER: Millis = 3_000;
 const RETRY: Millis = 1_000;
 
@@ -37,10 +40,10 @@ export async function followLog(request: LogFollowRequest, context: Context, cha
     : new Following(request, context, channel).run());
 }
 
-/** A task within one stream of the managers. */
+/** The state of one task within one log stream from the managers. */
 interface Reading {
   lines: TaskLines;
-  /** The last line that the tab had before this stream, until the stream has passed it. */
+  /** The position of the last line that the tab had before this stream. Cleared once the stream has passed it. */
   known: Position | undefined;
 }
 
@@ -85,13 +88,13 @@ class Following {
   async #read(): Promise<void> {
     const { source } = this.#request.query;
     const { mirror, clock, call } = this.#context;
-    // The first stream goes back far, to find the tab's last line.
+    // The first stream requests a long tail, so that it reaches back to the last line that the tab has.
     for (let tail = tailOf(source, mirror.state); ; tail = TAIL_MIN) {
       this.#skip = new AbortController();
       if (servicesOf(source, mirror.state).length > 0) await this.#readStream(tail);
       if (this.#skip.signal.aborted) continue;
       if (source.kind === 'task') return;
-      await sleep(clock, RETRY, call.signal); // it was removed, and may be deployed again
+      await sleep(clock, RETRY, call.signal); // the source was removed, but may be deployed again
     }
   }
 
@@ -146,7 +149,7 @@ class Following {
     this.#addEvent({ is: 'event', at: `${timeOf(at)} !${task}`, tone: 'gap', text });
   }
 
-  /** Events do not wait for a tab that has stopped reading. */
+  /** Events are dropped beyond a limit, so that they do not pile up for a tab that has stopped reading. */
   #addEvent(event: LogEntry): void {
     if (this.#batch.entries.length - this.#batch.lines < BATCH_LINES) this.#batch.entries.push(event);
   }
@@ -177,7 +180,7 @@ class Following {
     }
   }
 
-  /** A job may have a new task every minute, for as long as the tab is open. */
+  /** Bounds memory use: a job may get a new task every minute, for as long as the tab is open. */
   #forgetRemovedTasks(busy: readonly string[]): void {
     const { tasks } = this.#context.mirror.state;
     for (const id of this.#last.keys()) {

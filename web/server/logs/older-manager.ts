@@ -1,4 +1,7 @@
-/** Stands in for the search of a manager that has none. `swarm ui` may be newer than its cluster. */
+/**
+ * The fallback for managers that are too old to search logs. It is needed because `swarm ui` may be newer than its
+ * cluster.
+ */
 import { stripColours } from '../../../lib/ansi.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { periodOf } from '../../../model/logs/filter.js';

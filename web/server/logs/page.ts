@@ -1,4 +1,7 @@
-/** Reads the entries before or after a position: the kept lines, their gaps, and the events between them. */
+/**
+ * Reads one page of a log, before or after a position (a timestamp with a tie-breaker). A page has the lines that the
+ * nodes retain, notices about gaps in them, and the timeline events of the same period.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { FIRST_STAMP, LAST_STAMP, stampAfter, stampOf } from '../../../lib/log-stamp.js';
 import type { LogGap } from '../../../proto/gen/swarm/v1/LogGap.js';
@@ -21,13 +24,13 @@ import { servicesOf, subjectOf, tasksIn } from './source.js';
 const EVENTS_MAX = 200;
 const GAPS_MAX = 50;
 
-/** The positions from `start` up to `end`, which no longer counts. */
+/** A range of positions. `end` is exclusive. */
 interface Window {
   start: Position;
   end: Position;
 }
 
-/** Throws NOT_FOUND if nothing knows the source, and LOG_PATTERN_INVALID. */
+/** Throws NOT_FOUND if the source has neither services nor log entries, and LOG_PATTERN_INVALID. */
 export async function readPage(request: LogPageRequest, context: Context): Promise<LogPage> {
   await context.mirror.loaded(context.call.signal);
   const { query, toward, from } = request;
@@ -51,20 +54,23 @@ export async function readPage(request: LogPageRequest, context: Context): Promi
   const { source } = query;
   const isAll = from === null && !isSearch(query) && query.of === 'output' && query.since + query.until === '';
   if (isAll && entries.length + found.notices.length === 0 && servicesOf(source, state).length === 0) {
-    if (source.kind === 'service') state.serviceNamed(source.name); // its error suggests a name
+    if (source.kind === 'service') state.serviceNamed(source.name); // throws with a suggested name
     throw swarmError('NOT_FOUND', { kind: source.kind, ref: source.name });
   }
   const [tasks, subject] = [tasksIn(entries, query, state, found.origins), subjectOf(query, state, found.origins)];
   return { entries, edge, notices: found.notices, tasks, subject, ...(window.end === LAST_STAMP && { searchedAt }) };
 }
 
-/** A window may end among the lines of one time. Their positions follow only from all of them. */
+/**
+ * Widens the range to whole timestamps. It may end between lines with the same timestamp, whose positions can be
+ * computed only if all of them are read.
+ */
 const timesOf = ({ start, end }: Window): { since: string; until: string } => ({
   since: start === FIRST_STAMP ? '' : timeOf(start),
   until: end === LAST_STAMP ? '' : end === timeOf(end) ? end : stampAfter(timeOf(end)),
 });
 
-/** `edge`: there are too many, so the page must end there. */
+/** Returns `edge` if there are too many events, in which case the page must end at that position. */
 async function eventsIn(
   window: Window,
   { origins }: Found,
@@ -102,7 +108,10 @@ const CAUSES: Record<LogGap['cause'], string> = {
   lost: 'its store of logs was damaged, or was deleted to free a full disk',
 };
 
-/** Stands at the end of the gap, or as near to that as the window allows. */
+/**
+ * Returns an event at the end of the gap, or as close to it as the window allows. Returns undefined if the gap is
+ * outside the window.
+ */
 function gapIn(window: Window, gap: LogGap, state: State): LogEvent | undefined {
   const [since, until] = [stampOf(gap.since) ?? FIRST_STAMP, stampOf(gap.until) ?? LAST_STAMP];
   const { start, end } = window;

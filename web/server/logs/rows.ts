@@ -1,3 +1,4 @@
+/** Handles the calls of the web UI's log view. */
 import * as v from 'valibot';
 import { parseTime, rfc3339 } from '../../../lib/clock.js';
 import { retentionOf } from '../../../model/logs/retention.js';
@@ -13,7 +14,7 @@ const REMOVED_MAX = 200;
 const position = v.pipe(v.string(), v.maxLength(800), v.regex(POSITION));
 const bound = v.union([v.literal(''), v.pipe(v.string(), v.length(30), v.regex(POSITION))]);
 
-/** The managers check the pattern. */
+/** The pattern is validated by the managers. */
 const logQuery = v.object({
   source: v.object({ kind: v.picklist(['service', 'stack', 'task']), name }),
   of: v.picklist(['output', 'stderr', 'requests']),
@@ -43,7 +44,7 @@ export const logRows: Rows<LogCalls> = {
   logRemoved: query('view', nothing, (_, context) => removedServices(context)),
 };
 
-/** The services whose lines may have outlasted them. */
+/** Returns the services that were removed within the log retention period, whose logs may therefore still exist. */
 async function removedServices({ cluster, call, clock, mirror }: Context): Promise<RemovedService[]> {
   await mirror.loaded(call.signal);
   const { age } = retentionOf((await cluster.getCluster({}, call)).spec.log_retention);

@@ -1,4 +1,7 @@
-/** Asks the managers to search the kept lines. The nodes run the pattern: it could take seconds on this thread. */
+/**
+ * Has the managers search the logs that the nodes retain. The nodes evaluate the pattern, since that could block this
+ * thread for seconds.
+ */
 import { parseTime } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import type { LogGap } from '../../../proto/gen/swarm/v1/LogGap.js';
@@ -13,18 +16,18 @@ import { searchEngines } from './older-manager.js';
 
 export const PAGE_LINES = 1_000;
 const PAGE_BYTES = 1024 * 1024;
-/** A page ends between two times, and several lines may have the same. */
+/** Requests more than a page, since a page can end only between two timestamps, and several lines may share one. */
 const LIMIT = PAGE_LINES + 200;
 export const NOTICES_MAX = 20;
 
-/** What an answer has besides its lines. */
+/** Everything in a search response except its lines. */
 export interface Remarks {
   origins: Map<string, LogOrigin>;
   gaps: LogGap[];
   notices: string[];
 }
 
-/** Reads until `take` returns false. */
+/** Passes each response to `onResponse`, until that returns false. */
 export async function search(
   query: LogQuery,
   how: Partial<Pick<SearchLogsRequest, 'newest_first' | 'limit' | 'spans'>>,
@@ -69,13 +72,16 @@ export async function search(
 }
 
 export interface Found extends Remarks {
-  /** Sorted. Of each time, it has all lines or none. */
+  /** Sorted. For each timestamp, contains either all of its lines or none. */
   lines: LogLine[];
-  /** The time of the first match beyond them. Undefined: there is none. */
+  /** The timestamp of the first match beyond this page. Undefined if there is none. */
   next: string | undefined;
 }
 
-/** Returns about a page of matches: the last ones of the query's range if `toward` is earlier, and else the first. */
+/**
+ * Returns about one page of matches: the last ones in the query's range if `toward` is `earlier`, and otherwise the
+ * first ones.
+ */
 export async function findLines(query: LogQuery, toward: Direction, context: Context, limit = LIMIT): Promise<Found> {
   const page = { stored: [] as StoredLine[], bytes: 0, next: undefined as string | undefined };
   const take = (line: StoredLine): void => {
@@ -87,7 +93,7 @@ export async function findLines(query: LogQuery, toward: Direction, context: Con
   };
   const remarks = await search(query, { newest_first: toward === 'earlier', limit }, context, ({ lines = [] }) => {
     lines.forEach(take);
-    return limit > 0 || page.next === undefined; // the remarks may come last
+    return limit > 0 || page.next === undefined; // the metadata may come last
   });
   if (page.next === undefined && limit > 0 && page.stored.length === limit) return findLines(query, toward, context, 0);
   const tasks = new Map<string, TaskLines>();

@@ -1,4 +1,7 @@
-/** What a source of lines is in the cluster's state. Its lines and events may outlast it. */
+/**
+ * Resolves a log source (a task, service or stack) against the cluster state. The source may have been removed, since
+ * logs and events outlive it.
+ */
 import { shortId } from '../../../lib/human.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { shortName, STACK_LABEL } from '../../../model/labels.js';
@@ -19,7 +22,7 @@ export function servicesOf({ kind, name }: LogSource, state: State): Service[] {
   return [...state.services.values()].filter(is[kind]);
 }
 
-/** Only those that have had a container. */
+/** Returns only the tasks that have had a container. */
 function tasksOf(source: LogSource, state: State): Task[] {
   return servicesOf(source, state)
     .flatMap(({ id }) => [...state.tasks.byService(id)])
@@ -28,18 +31,18 @@ function tasksOf(source: LogSource, state: State): Task[] {
     );
 }
 
-/** How far back the engines are read: in all tasks together, and in each. */
+/** How many past lines are requested from the engines: for all tasks together, and for each task. */
 const [TAILS_MAX, TAIL_MAX] = [100_000, 20_000];
 export const TAIL_MIN = 100;
 
 export const tailOf = (source: LogSource, state: State): number =>
   Math.min(TAIL_MAX, Math.max(TAIL_MIN, Math.ceil(TAILS_MAX / tasksOf(source, state).length)));
 
-/** The source in a request for the engines' lines. */
+/** Returns the fields that select the source in a `serviceLogs` request. */
 export const refOf = ({ kind, name }: LogSource): Pick<ServiceLogsRequest, 'ref' | 'stack'> =>
   kind === 'stack' ? { ref: '', stack: { name, service_names: [] } } : { ref: name, stack: null };
 
-/** `origins`: what a search has said about tasks, which the state may have forgotten. */
+/** What a search has reported about each task, by task id. It covers tasks that are no longer in the cluster state. */
 type Origins = ReadonlyMap<string, LogOrigin>;
 const NO_ORIGINS: Origins = new Map();
 

@@ -1,3 +1,6 @@
+/**
+ * Builds the details that the web UI shows for one node: its properties, the progress of its drain, and its volumes.
+ */
 import { naturalOrder } from '../../../lib/human.js';
 import { leftOn, remainders } from '../../../model/convergence/drain.js';
 import type { Node, Volume } from '../../../proto/types.js';

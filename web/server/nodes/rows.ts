@@ -8,7 +8,7 @@ import { useOfTasks } from './task-use.js';
 import { useOfNodes } from './use.js';
 
 const byId = v.object({ id: name });
-/** Changes of the state do not make measurements more frequent. */
+/** A fixed interval, so that changes of the cluster state do not cause more frequent measurements. */
 const MEASURING: Pace = { least: SAMPLE_EVERY, most: SAMPLE_EVERY };
 
 export const nodeRows: Rows<NodeCalls> = {

@@ -1,4 +1,7 @@
-/** What the tasks of one node use. The history has only sums, so this asks the node's engine, as `swarm stats` does. */
+/**
+ * Measures the CPU and memory usage of each task on a node. The usage history has only sums, so this queries the node's
+ * engine, as `swarm stats` does.
+ */
 import { setMaxListeners } from 'node:events';
 import { json } from 'node:stream/consumers';
 import type { StatsAnswer } from '../../../engine/stats.js';
@@ -8,9 +11,9 @@ import type { Task } from '../../../proto/types.js';
 import type { TaskUse } from '../../protocol/nodes.js';
 import type { Context } from '../context.js';
 
-/** Each measurement has a tunnel of its own, and takes the engine a second or two. */
+/** Each measurement opens its own tunnel to the node, and takes the engine a second or two. */
 const AT_ONCE = 25;
-/** An engine never answers about a container that it cannot reach, for example because its disk hangs. */
+/** An engine never responds for a container that it cannot reach, for example because its disk hangs. */
 const SILENCE_MAX: Millis = 10_000;
 
 export async function useOfTasks(nodeId: string, context: Context): Promise<TaskUse[]> {
@@ -28,13 +31,13 @@ async function measure(tasks: readonly Task[], { docker, clock, call }: Context)
   const cancel = clock.after(SILENCE_MAX, () => stop.abort());
   call.signal.addEventListener('abort', () => stop.abort(), { signal });
   const ask = async ({ id, node_id, status }: Task): Promise<TaskUse[]> => {
-    // A node reports the id of a container, so it must not become more than one part of the path.
+    // The container id is reported by a node, so make sure that it is a single path segment.
     const container = status.container_status?.container_id ?? '';
     if (!/^\w+$/.test(container)) return [];
     const path = `/node/${node_id}/containers/${container}/stats`;
     const answer = await docker.stream('GET', path, { query: { stream: 0 }, signal });
     const { cpuPercent, memory } = usageOf((await json(answer)) as StatsAnswer);
-    // A container that has just ended has only zeros.
+    // A container that has just exited reports only zeros.
     return memory > 0 ? [{ id, cpu: cpuPercent / 100, memory }] : [];
   };
   const outcomes = await Promise.allSettled(tasks.map(ask));

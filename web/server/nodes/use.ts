@@ -1,11 +1,14 @@
-/** What all nodes use, from the end of the resource history. */
+/** Reads the current resource usage of all nodes from the latest samples of the usage history. */
 import { rfc3339, type Millis } from '../../../lib/clock.js';
 import { nodeName } from '../../../model/node/name.js';
 import type { UsageLine } from '../../../model/usage/history.js';
 import type { Fill, NodeUse } from '../../protocol/nodes.js';
 import type { Context } from '../context.js';
 
-/** A minute enters the history some seconds after its end. What is older than this does not count as the present. */
+/**
+ * A minute's sample enters the history some seconds after the minute ends. Samples older than this do not count as
+ * current.
+ */
 const RECENT: Millis = 150_000;
 const MEASURES = ['cpu', 'memory', 'disk'] as const;
 
@@ -15,7 +18,7 @@ export async function useOfNodes({ cluster, call, clock, mirror }: Context): Pro
   const linesByName = new Map(series.map(({ name, lines }) => [name, lines]));
   const up = [...mirror.state.nodes.values()].filter(({ status }) => status.state !== 'down');
   return up.map((node) => {
-    // In the history, nodes that share a name have their ids as names.
+    // In the history, nodes that share a name are listed by their ids.
     const lines = linesByName.get(node.id) ?? linesByName.get(nodeName(node)) ?? [];
     const use: NodeUse = { id: node.id };
     for (const measure of MEASURES) {

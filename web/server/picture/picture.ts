@@ -1,4 +1,7 @@
-/** Keeps the picture once for all tabs, and tells them its changes. */
+/**
+ * Maintains the cluster summary (the call `picture`): a slim copy of nodes, services, tasks and health. It is computed
+ * once from the mirror, the server's cache of the cluster state, and its changes are published to all browser tabs.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { Cancel, Millis } from '../../../lib/clock.js';
 import { messageOf } from '../../../lib/errors.js';
@@ -10,11 +13,17 @@ import { repeat, type Pace } from '../repeat.js';
 import { isPresent, nodeSummary, serviceSummary, taskSummary } from './summaries.js';
 import { Table } from './table.js';
 
-/** Changes are gathered for this long. */
+/** Changes are batched for this long. */
 const GATHER: Millis = 100;
-/** Health also changes with time alone. The same call tells whether the manager has a majority. */
+/**
+ * Health is also polled without changes, since it depends on time. The same call shows whether the manager has a
+ * quorum.
+ */
 const HEALTH_PACE: Pace = { least: 200, most: 2_000 };
-/** An election takes less. So does the call, unless the manager waits for a leader. */
+/**
+ * A health call that takes longer is reported as an outage. An election is faster, and so is the call, unless the
+ * manager is waiting for a leader.
+ */
 const HEALTH_LATE: Millis = 3_000;
 
 export class Picture {
@@ -35,7 +44,7 @@ export class Picture {
     this.#mirror = mirror;
   }
 
-  /** Follows the mirror and the cluster's health until `signal` is aborted. Then it rejects. */
+  /** Follows the mirror and the cluster's health. Rejects when `signal` is aborted. */
   async run(signal: AbortSignal): Promise<never> {
     const unsubscribe = this.#mirror.onChange((event) => (event ? this.#mark(event) : this.#replace()));
     try {
@@ -47,7 +56,7 @@ export class Picture {
     }
   }
 
-  /** Returns all that is known so far. Changes that listeners get later build on it. */
+  /** Returns the complete summary so far. The updates that listeners get later apply on top of it. */
   whole(): PictureChange {
     return {
       ...(this.#mirror.isLoaded && {

@@ -1,3 +1,4 @@
+/** Handles the call `picture`, which streams the cluster summary to a browser tab: first a snapshot, then updates. */
 import { once } from 'node:events';
 import type { PictureCalls, PictureChange } from '../../protocol/picture.js';
 import { nothing, type Rows } from '../row.js';
@@ -6,7 +7,7 @@ export const pictureRows: Rows<PictureCalls> = {
   picture: {
     role: 'view',
     request: nothing,
-    // Nothing is queued for a tab that is behind. If it has missed a change, it gets the whole picture again.
+    // No updates are queued for a slow tab. If the tab has missed one, it gets a new snapshot once it has caught up.
     async serve(_, { picture, call }, channel) {
       let state: 'current' | 'behind' | 'missed' = 'current';
       const send = (change: PictureChange): void => {

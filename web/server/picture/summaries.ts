@@ -1,4 +1,4 @@
-/** Reduces nodes, services and tasks to what every tab keeps of them. */
+/** Reduces nodes, services and tasks to the summaries that every browser tab keeps. */
 import { cut } from '../../../lib/cut.js';
 import { familiarImage } from '../../../lib/human.js';
 import { servedRoutes } from '../../../model/route/hosts.js';
@@ -17,7 +17,7 @@ import type { State } from '../mirror.js';
 
 const WHY_BYTES_MAX = 400;
 
-/** The store does not know who leads. */
+/** The leader's id is passed in, since the store does not record it. */
 export function nodeSummary(node: Node, leaderId: string): NodeSummary {
   const { id, spec, status, description, manager_status: manager } = node;
   return {
@@ -65,12 +65,15 @@ function activityOf(service: Service): ServiceSummary['activity'] {
   return isRollingBack(service) ? 'rolling_back' : 'updating';
 }
 
-/** Whether the task belongs into the picture. One that has failed stays wanted until it has a successor. */
+/**
+ * Whether tabs get a summary of the task. A failed task is included until it is replaced, since it is still desired to
+ * run.
+ */
 export function isPresent(task: Task, state: State): boolean {
   return isWanted(task) || !(isTerminal(task.status.state) || isOnLostNode(task, state) || isCalledOff(task));
 }
 
-/** Such a task never gets a node, so nothing ends it. */
+/** Such a task never gets a node, so no agent ever moves it to a terminal state. */
 export const isCalledOff = (task: Task): boolean => !isWanted(task) && !isAtLeast(task.status.state, 'assigned');
 
 export function taskSummary(task: Task, state: State): TaskSummary {
@@ -97,7 +100,7 @@ export function phaseOf(task: Task, state: State): Phase {
   if (isOnLostNode(task, state)) return 'lost';
   if (!isWanted(task)) return 'stopping';
   if (reached === 'running') return isUp(task) ? 'running' : 'unready';
-  // The successor of a task that has crashed waits for most of the time, and that is no sign of a start.
+  // In a crash loop, the replacement task spends most of its time in the restart delay, so it is shown as failed.
   if (task.desired_state === 'ready') return task.crashes > 0 ? 'failed' : 'waiting';
   return 'starting';
 }

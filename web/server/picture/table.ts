@@ -1,7 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { TableChange } from '../../protocol/picture.js';
 
-/** The summaries of one kind that the tabs have, and which of them may be outdated. */
+/**
+ * Holds the summaries of one kind of object as the browser tabs last got them, and tracks which of them may be outdated
+ * (dirty).
+ */
 export class Table<Row extends { id: string }> {
   readonly #rows = new Map<string, Row>();
   readonly #marked = new Set<string>();
@@ -9,12 +12,12 @@ export class Table<Row extends { id: string }> {
   mark(id: string): void {
     this.#marked.add(id);
   }
-  /** Marks these, and all rows that it has. */
+  /** Marks these objects, and all existing rows, as dirty. */
   markAll(objects: Iterable<{ id: string }>): void {
     for (const { id } of [...objects, ...this.#rows.values()]) this.mark(id);
   }
 
-  /** Makes the marked rows again. Returns what has changed, if anything. */
+  /** Recomputes the dirty rows. Returns the changes, or undefined if there are none. */
   refresh(rowOf: (id: string) => Row | undefined): TableChange<Row> | undefined {
     const change: TableChange<Row> = { put: [], remove: [] };
     for (const id of this.#marked) {

@@ -1,4 +1,4 @@
-/** The settings of one service, and what it is connected to. */
+/** Builds the details that the web UI shows for one service: its settings, and the objects that it uses. */
 import { parseTime } from '../../../lib/clock.js';
 import { maskedValue } from '../../../model/access/passwords.js';
 import { withNetworkNames } from '../../../model/network/targets.js';
@@ -38,7 +38,7 @@ export function serviceDetails(service: Service, state: State, role: Role): Serv
   };
 }
 
-/** As in most stack files, `deploy` comes last. */
+/** The `deploy` keys come last, as in most stack files. */
 function settingsOf(spec: ServiceSpec, role: Role): Setting[] {
   const rank = ({ key }: Setting): number => Number(key.startsWith('deploy.'));
   return serviceDifferences(null, spec)
@@ -89,7 +89,10 @@ function portOf({ host_ip: ip, published_port, target_port, protocol, publish_mo
   };
 }
 
-/** The managers keep records only of local volumes. A template stands for several of them. */
+/**
+ * Only local volumes have a view, since the managers track only those. A templated name has none, since it stands for
+ * several volumes.
+ */
 function mountsOf(template: TaskSpec): Mount[] {
   const local = localVolumes(template);
   return template.container_spec.mounts.map(({ type, source, target }) => ({

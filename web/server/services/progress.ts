@@ -1,4 +1,7 @@
-/** How far an update or the run of a job is, and where its time went. The verdict is that of model/convergence. */
+/**
+ * Computes the progress of a service's update or of a job's run, with a waterfall of the time that each task spent in
+ * each stage. Whether the service has converged is decided by model/convergence.
+ */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { cut } from '../../../lib/cut.js';
 import { counted, plural } from '../../../lib/format.js';
@@ -15,7 +18,7 @@ import type { Bar, Progress, Span } from '../../protocol/services.js';
 import type { State } from '../mirror.js';
 import { endOf, labelOf, tasksOf } from './tasks.js';
 
-/** An update that has completed is shown for this long. */
+/** A completed update is shown for this long. */
 const RECENT: Millis = 30 * 60_000;
 const BARS_MAX = 24;
 const ERRORS_MAX = 3;
@@ -55,7 +58,7 @@ function updateOf(service: Service, state: State, now: Millis): Progress | null 
   };
 }
 
-/** Returns the message of an update, unless it only says that it is in progress or has completed. */
+/** Returns the update's status message, unless it only says that the update is in progress or has completed. */
 function newsOf(service: Service, tasks: readonly Task[]): string | undefined {
   const reason = updateReason(service.update_status);
   const isUsual = reason === 'in_progress' ? !isOnTrial(service) : reason === 'completed' && !tasks.some(hasFailed);
@@ -64,7 +67,7 @@ function newsOf(service: Service, tasks: readonly Task[]): string | undefined {
 
 function standingOf(service: Service): Pick<Progress, 'state' | 'until'> {
   const { update_status: status, updated_at } = service;
-  // A pause has no time of its own.
+  // The time of a pause is not stored, so the service's last change stands in for it.
   if (isUpdatePaused(service)) return { state: 'failed', until: parseTime(updated_at) };
   if (!isUpdating(service)) return { state: 'completed', until: parseTime(status?.completed_at || updated_at) };
   if (canaryPhase(service) !== 'holding') return { state: 'under_way', until: null };

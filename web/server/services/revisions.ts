@@ -1,4 +1,7 @@
-/** The history of one service, as `swarm service history` has it. */
+/**
+ * Converts a service's history to the revisions that the web UI lists, the newest first. They match `swarm service
+ * history`.
+ */
 import type { Millis } from '../../../lib/clock.js';
 import { familiarImage } from '../../../lib/human.js';
 import { maskedDifferences } from '../../../model/access/passwords.js';

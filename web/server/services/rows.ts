@@ -9,7 +9,10 @@ import { serviceTasks } from './tasks.js';
 
 const request = v.object({ service: name });
 
-/** For what changes only with a command. In a busy cluster, the mirror changes all the time. */
+/**
+ * A slower rate for data that changes only by a command. In a busy cluster, the cached state (the mirror) changes
+ * constantly.
+ */
 const CALM: Pace = { least: 1_000, most: 3_000 };
 
 export const serviceRows: Rows<ServiceCalls> = {

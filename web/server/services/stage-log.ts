@@ -1,6 +1,7 @@
 /**
- * When each task has entered each stage. The store keeps only its creation, its start and its last change, so the rest is
- * known only for tasks that the mirror has watched. All times are the managers'.
+ * Records when each task entered each stage of its startup, for the waterfall chart. The store keeps only a task's
+ * creation, start and last change, so the other times are known only for tasks that this server has watched. All times
+ * are by the managers' clocks.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import type { Task, TaskState } from '../../../proto/types.js';
@@ -25,7 +26,10 @@ const STAGES: Partial<Record<TaskState, Stage>> = {
 const stageOf = ({ status }: Task): Mark['stage'] => STAGES[status.state] ?? 'ended';
 
 export class StageLog {
-  /** Only of tasks that were seen before they ran. The others tell all that is known of them. */
+  /**
+   * By task id. Only tasks that were first seen before they ran are recorded. For the others, the task object has all
+   * that is known.
+   */
   readonly #marks = new Map<string, Mark[]>();
 
   /** Must be called with every version of a task. */
@@ -38,11 +42,11 @@ export class StageLog {
     this.#marks.delete(id);
   }
 
-  /** The spans have no gaps, and begin with the task's creation. */
+  /** Returns contiguous spans, beginning at the task's creation. */
   spansOf(task: Task): Span[] {
     const marks = this.#marks.get(task.id) ?? storedMarks(task);
     let reached = -Infinity;
-    // A new leader's clock may be behind.
+    // Keep the times monotonic, since a new leader's clock may be behind.
     const times = marks.map(({ at }) => (reached = Math.max(reached, at)));
     return marks.flatMap(({ stage, at }, i) =>
       stage === 'ended' ? [] : [{ stage, from: times[i] ?? at, to: times[i + 1] ?? null }],
@@ -50,15 +54,15 @@ export class StageLog {
   }
 }
 
-/** Returns what the task itself tells about its past. */
+/** Returns the transitions that can be inferred from the task object alone. */
 function storedMarks(task: Task): Mark[] {
   const [stage, created, updated] = [stageOf(task), parseTime(task.created_at), parseTime(task.updated_at)];
-  // States only move forward, so a task that waits has never done anything else.
+  // States only move forward, so a waiting task has never been in another stage.
   if (stage === 'waiting') return [{ stage, at: created }];
   const marks: Mark[] = [{ stage: 'unknown', at: created }];
   if (task.running_since !== '') marks.push({ stage: 'running', at: parseTime(task.running_since) });
   if (stage === 'running') return marks;
-  // The managers also change a task after its end, so its node's time is better if that is earlier.
+  // The managers also update a task after it has terminated, so prefer the node's timestamp if that is earlier.
   const at = stage === 'ended' ? Math.min(updated, parseTime(task.status.timestamp) || updated) : updated;
   return [...marks, { stage, at }];
 }

@@ -1,4 +1,7 @@
-/** What the picture leaves out of the tasks of one service. */
+/**
+ * Builds the details of a service's tasks that the cluster summary omits: recent failures, start times, and terminated
+ * tasks.
+ */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { cut } from '../../../lib/cut.js';
 import { groupBy } from '../../../lib/group-by.js';
@@ -13,12 +16,12 @@ import type { EndedTask, ServiceTasks, TaskNote } from '../../protocol/services.
 import type { State } from '../mirror.js';
 import { isCalledOff, isPresent } from '../picture/summaries.js';
 
-/** When a task has run this long, the failure before it is no longer mentioned. */
+/** Once a task has run this long, the failure of its predecessor is no longer shown. */
 const SETTLED: Millis = 5 * 60_000;
 const ENDED_MAX = 50;
 const ERROR_BYTES_MAX = 1_000;
 
-/** Returns the oldest first, without those that were called off before they had a node. */
+/** Returns the service's tasks, the oldest first, without those that were cancelled before they got a node. */
 export const tasksOf = ({ id }: Service, state: State): Task[] =>
   [...state.tasks.byService(id)]
     .filter((task) => !isCalledOff(task))
@@ -40,7 +43,7 @@ export function serviceTasks(service: Service, state: State, now: Millis): Omit<
   };
 }
 
-/** A canary has a past of its own, beside that of its slot. */
+/** A canary has its own history, separate from that of the other tasks in its slot. */
 const placeOf = (task: Task): string => `${slotOf(task)}${task.canary ? '/canary' : ''}`;
 const imageOf = ({ spec }: Task): string => familiarImage(spec.container_spec.image);
 const timeOf = ({ status, updated_at }: Task): string => (isTerminal(status.state) && status.timestamp) || updated_at;

@@ -1,4 +1,6 @@
-/** Follows a revision of a stack to its end, as `swarm stack deploy` does. */
+/**
+ * Streams the progress of a stack's revision to the web UI until the revision ends, as `swarm stack deploy` shows it.
+ */
 import type { Cancel, Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { hasSucceeded } from '../../../model/convergence/judge.js';
@@ -13,7 +15,7 @@ import type { Progress, Revision, ServiceProgress } from '../../protocol/stacks.
 import type { Context } from '../context.js';
 import type { Channel } from '../row.js';
 
-/** The least time between two items. */
+/** The minimum time between two progress messages. */
 const PAUSE: Millis = 200;
 const REMARKS_MAX = 3;
 

@@ -1,4 +1,7 @@
-/** What `swarm stack ls`, `history` and `diff` show, and how the services of a stack belong together. */
+/**
+ * Handles the web UI's stack calls. They return what `swarm stack ls`, `history` and `diff` show, and the dependencies
+ * between a stack's services.
+ */
 import * as v from 'valibot';
 import { nextTurn } from '../../../lib/clock.js';
 import { maskedDifferences } from '../../../model/access/passwords.js';

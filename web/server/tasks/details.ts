@@ -10,7 +10,7 @@ import { portText, taskSummary } from '../picture/summaries.js';
 
 const OTHERS_MAX = 5;
 
-/** Throws NOT_FOUND. */
+/** Builds the details that the web UI shows for one task. Throws NOT_FOUND. */
 export function taskDetails(id: string, state: State): TaskDetails {
   const task = state.tasks.get(id);
   if (!task) throw swarmError('NOT_FOUND', { kind: 'task', ref: id });

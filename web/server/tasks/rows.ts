@@ -12,10 +12,11 @@ const byId = v.object({ id: name });
 
 export const taskRows: Rows<TaskCalls> = {
   'task.details': live('view', byId, ({ id }, { mirror }) => taskDetails(id, mirror.state)),
-  // For each answer, a manager goes through all tasks of all nodes.
+  // Refreshed slowly, since for each response a manager goes through all tasks of all nodes.
   'task.why': live('view', byId, ({ id }, context) => explanation(id, context), { least: 2_000, most: 10_000 }),
 };
 
+/** Asks the manager why each node can or cannot run the task, and groups the nodes that have the same reasons. */
 async function explanation(id: string, { cluster, call }: Context): Promise<Explanation> {
   const { task, summary, nodes } = await cluster.explainTask({ ref: id }, call);
   const place = { node_id: task?.node_id ?? '' };

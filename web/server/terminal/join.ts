@@ -1,4 +1,7 @@
-/** Joins a shell and a tab. Neither can make the server keep more than a few chunks for the other. */
+/**
+ * Pipes data between a shell and a browser tab. Both directions have flow control, so neither side can make the server
+ * buffer more than a few chunks.
+ */
 import type { Readable } from 'node:stream';
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -9,7 +12,7 @@ import type { Shell } from './shell.js';
 type Tab = Channel<TerminalItem, TerminalInput>;
 
 const CTRL_C = 3;
-/** Skipping ends when the output pauses for this long, and at the latest after the second time. */
+/** Skipping output ends when the shell has been quiet for SKIP_IDLE_MS, and after SKIP_MAX_MS at the latest. */
 const [SKIP_PAUSE, SKIP_MAX]: [Millis, Millis] = [150, 3_000];
 const SKIP_KEPT_BYTES = 8 * 1024;
 
@@ -39,7 +42,7 @@ export async function join(
     else output.confirm(input.bytes);
   });
   tab.write({ is: 'open' });
-  resize(first); // older engines ignore the size at the start
+  resize(first); // older engines ignore the size that is given at the start
   const output = new Output(stream, tab, clock);
   if (!stream.closed) await new Promise((resolve) => stream.on('close', resolve));
   output.stopSkipping();
@@ -66,8 +69,8 @@ class Output {
   }
 
   /**
-   * The connections to a node hold megabytes, which a tab needs many seconds to show. Whoever interrupts a flood wants
-   * the prompt, so only the end of these is sent.
+   * Called on Ctrl-C. The connections to a node can buffer megabytes of output, which would take the tab many seconds
+   * to display. A user who interrupts a flood of output wants the prompt, so only the end of that backlog is sent.
    */
   skipBacklog(): void {
     if (this.#skipping || this.#unconfirmed < UNCONFIRMED_BYTES_MAX / 4) return;
@@ -111,13 +114,13 @@ class Output {
   }
 }
 
-/** Makes one request at a time, for the latest size. */
+/** Returns a function that resizes the shell. It sends one request at a time, always with the latest size. */
 function resizer(shell: Pick<Shell, 'resize'>): (size: Size) => void {
   let wanted: Size | undefined;
   let isBusy = false;
   const next = (): void => {
     isBusy = wanted !== undefined;
-    if (wanted) shell.resize(wanted).then(next, next); // it fails only for a shell that is ending
+    if (wanted) shell.resize(wanted).then(next, next); // fails only if the shell is exiting
     wanted = undefined;
   };
   return (latest) => {

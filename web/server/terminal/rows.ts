@@ -1,3 +1,4 @@
+/** Handles the call `terminal`, which opens a shell in a task and connects it to a browser tab. */
 import * as v from 'valibot';
 import type { TerminalCalls } from '../../protocol/terminal.js';
 import { name, type Rows } from '../row.js';

@@ -1,15 +1,22 @@
-/** The two programs behind a terminal. */
+/**
+ * The two shell scripts that run in a container for each web UI terminal: the user's shell, and a guard that cleans it
+ * up.
+ */
 import type { TimelineEntry } from '../../../model/timeline/types.js';
 
-/** Its first line is the shell's process id. */
+/** Prints the shell's process id as the first line, and then starts bash or sh. */
 export const SHELL = 'echo $$; command -v bash >/dev/null && exec bash; exec sh';
 /**
- * An engine keeps a program with a terminal running after its client has gone, but closes the input of one without. So
- * this second program hangs up the shell, also if this server is killed. A second line tells it that there is no need.
+ * When a client disconnects, the engine keeps an exec with a TTY running, but closes the stdin of an exec without one.
+ * The guard has no TTY: it reads the shell's process id, and sends SIGHUP to the shell when its stdin closes, even if
+ * this server was killed. A second input line tells it that the shell has already exited.
  */
 export const GUARD = 'read shell; read _ || kill -HUP $shell # ends the terminal with its connection';
 
-/** The timeline records both. The page tells them as one visit, since no user has typed them. */
+/**
+ * The timeline records an exec for each of the two scripts. This turns them into one "terminal" entry, since no user
+ * has typed them.
+ */
 export function withTerminals(entries: readonly TimelineEntry[]): TimelineEntry[] {
   const runs = ({ type, facts }: TimelineEntry, script: string): boolean =>
     type === 'task.visited' && facts['command'] === `sh -c ${script}`;

@@ -1,4 +1,7 @@
-/** Starts a shell in the container of a task. These are all the requests that the page makes of the Docker API. */
+/**
+ * Starts a shell in the container of a task, together with a guard process that hangs up the shell when the connection
+ * closes. The requests go to the Docker API of this host's swarmd.
+ */
 import { addAbortSignal, type Duplex } from 'node:stream';
 import { EngineFailure, unreachable } from '../../../engine/client.js';
 import { exitCodeOf, pathOf, userHeader, type ExecState, type Place } from '../../../engine/places.js';
@@ -8,12 +11,15 @@ import type { Size } from '../../protocol/terminal.js';
 import type { Context } from '../context.js';
 import { GUARD, SHELL } from './scripts.js';
 
-/** An engine cannot do without, and holds back the first of these keys. Its default is Ctrl-P, which shells use. */
+/**
+ * The engine requires a detach sequence, and holds back its first key. The default begins with Ctrl-P, which shells
+ * use, so an unlikely sequence is set.
+ */
 const DETACH_KEYS = 'ctrl-@,ctrl-^,ctrl-@,ctrl-_';
 const FIRST_LINE_BYTES_MAX = 400;
 
 export interface Shell {
-  /** It is paused at first. */
+  /** The stream is initially paused. */
   stream: Duplex;
   resize(size: Size): Promise<unknown>;
   /** Call it after the stream has closed. Throws CONNECTION_LOST. */
@@ -22,7 +28,9 @@ export interface Shell {
 
 type Surroundings = Pick<Context, 'docker' | 'user' | 'call'>;
 
-/** The shell ends with the call. Throws CONTAINER_CLOSED, NO_SHELL, ENGINE_REFUSED, ENGINE_UNREACHABLE. */
+/**
+ * The shell is terminated when the call ends. Throws CONTAINER_CLOSED, NO_SHELL, ENGINE_REFUSED, ENGINE_UNREACHABLE.
+ */
 export async function openShell(context: Surroundings, taskId: string, size: Size): Promise<Shell> {
   try {
     return await shellAt(context, await placeOf(context, taskId), size);
@@ -50,7 +58,7 @@ async function shellAt({ docker, user, call }: Surroundings, place: Place, size:
     return { path, stream: stream.on('error', () => stream.destroy()) };
   };
 
-  // The guard comes first, so that no shell is left without one.
+  // Start the guard first, so that a shell never runs without one.
   const { stream: guard } = await run(GUARD, { Tty: false });
   guard.resume();
   try {
@@ -85,7 +93,7 @@ async function shellAt({ docker, user, call }: Surroundings, place: Place, size:
   }
 }
 
-/** Leaves the rest in the stream. */
+/** Leaves the bytes after the first line in the stream. */
 function firstLineOf(stream: Duplex): Promise<string> {
   return new Promise((resolve) => {
     let bytes = Buffer.alloc(0);

@@ -1,3 +1,4 @@
+/** Finds the changes that preceded a failure, for the timeline's button "What changed before?". */
 import { HOUR, rfc3339, type Millis } from '../../../lib/clock.js';
 import { CAUSES, changesBefore, surroundingsOf } from '../../../model/timeline/before.js';
 import type { Suspect, TimelineCalls } from '../../protocol/timeline.js';
@@ -5,9 +6,12 @@ import type { Context } from '../context.js';
 import { happeningOf } from './happening.js';
 import { readPast } from './reading.js';
 
-/** The last change of the service itself counts at any age. Those around it count if they are this recent. */
+/**
+ * Changes of other objects count only if they are this recent. The last change of the failed service itself counts at
+ * any age.
+ */
 const RECENT: Millis = 6 * HOUR;
-/** Times come from the clocks of several managers, so a change may seem later than what followed it. */
+/** Times come from the clocks of several managers, so a change may seem later than the failure that followed it. */
 const CLOCKS_DIFFER: Millis = 60_000;
 const ENTRIES_MAX = 500;
 
@@ -25,7 +29,7 @@ export async function suspectsOf(
   const since = rfc3339(failure.time - RECENT);
   const ask = (subjects: string[], since: string) =>
     readPast(context, { types: [...CAUSES], subjects, since, until, limit: ENTRIES_MAX });
-  // In a busy cluster, the last entries of all subjects may include none that is near.
+  // Query the related objects separately: in a busy cluster, the latest entries overall may include none of theirs.
   const [all, nearby, own] = await Promise.all([
     ask([], since),
     ask(near, since),

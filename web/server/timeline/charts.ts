@@ -1,4 +1,4 @@
-/** From the resource history to the page's charts. */
+/** Builds the web UI's charts from the resource usage history. */
 import { parseTime, rfc3339 } from '../../../lib/clock.js';
 import type { KeptMeasure, UsageLine, UsageSeries } from '../../../model/usage/history.js';
 import type { Chart, Charts, ChartsRequest, Line, Values } from '../../protocol/timeline.js';
@@ -9,6 +9,7 @@ import { timeOf } from './reading.js';
 const POINTS = 300;
 const HEAVIEST_MAX = 5;
 
+/** `names` selects the measures that the chart shows, and gives the label of each line. */
 type Plan = Pick<Chart, 'title' | 'unit'> & { names: Partial<Record<KeptMeasure, string>> };
 
 const ALWAYS = [
@@ -65,7 +66,10 @@ function ofOne(series: UsageSeries | undefined): Chart[] {
   ];
 }
 
-/** By what they have used in the whole time, so a job that ran for a minute does not displace the others. */
+/**
+ * Ranks the services by their total usage over the whole range, so that a job that ran for a minute does not displace
+ * the others.
+ */
 function heaviest(all: readonly UsageSeries[]): Chart[] {
   const charts = COMPARED.map(({ measure, ...chart }) => ({
     ...chart,
@@ -91,6 +95,6 @@ const lineOf = (name: string, { means, mean, peak }: UsageLine): Line => ({
   peak,
 });
 
-/** Digits that the history does not keep are left out. */
+/** Rounds to four significant digits, since the history is not more precise. */
 const valuesOf = (values: readonly number[]): Values =>
   values.map((value) => (Number.isNaN(value) ? null : Number(value.toPrecision(4))));

@@ -1,4 +1,7 @@
-/** From the items of a story to what the page shows. Pure. */
+/**
+ * Converts grouped timeline entries to the events that the web UI shows. The entries of a deploy become sub-events
+ * (`parts`) of one event. Pure.
+ */
 import { parseTime } from '../../../lib/clock.js';
 import { ellipsis } from '../../../lib/human.js';
 import { someOf } from '../../../lib/some-of.js';
@@ -16,7 +19,7 @@ const NOTE_WIDTH = 200;
 
 export function happeningOf({ entry, parts }: Item): Happening {
   const { key, type, time, last_time, service, stack, node, subject, facts, log_lines } = entry;
-  // All settings of something new would be most of what is sent, and its own view has them.
+  // Omit the settings of a new object. They would be most of the payload, and the object's own view shows them.
   const differences = type.endsWith('.created')
     ? []
     : entry.differences.map(({ key, old = null, new: next = null }) => ({ key, old, new: next }));
@@ -42,7 +45,10 @@ export function happeningOf({ entry, parts }: Item): Happening {
   return parts.length > 0 ? withParts(happening, parts) : happening;
 }
 
-/** A deploy has the tone of its end. Of too many parts, the end and the failures are kept first. */
+/**
+ * A deploy gets the tone of its final entry. If there are too many parts, the final entry and the failures are kept
+ * first.
+ */
 function withParts(deploy: Happening, parts: readonly Item[]): Happening {
   const end = parts.find(({ entry }) => entry.subject?.kind === 'stack');
   const urgency = (part: Item): number => (part === end ? 2 : Number(toneOf(part.entry) === 'bad'));
@@ -67,6 +73,7 @@ function noteOf(differences: readonly Difference[]): string {
   return `${key}: ${old ?? 'not set'} → ${next ?? 'not set'}`;
 }
 
+/** The entry types that begin or end a lasting condition, such as a node being down. */
 const EDGES: ReadonlyMap<string, readonly [state: string, is: 'begin' | 'end']> = new Map([
   ['node.down', ['down', 'begin']],
   ['node.back', ['down', 'end']],

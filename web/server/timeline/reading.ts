@@ -1,4 +1,4 @@
-/** What the calls of this folder share. */
+/** Reads timeline entries from the manager, for the web UI's timeline calls. */
 import { rfc3339, type Clock } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { MOMENT_FORMS, momentOf } from '../../../lib/moment.js';
@@ -12,7 +12,7 @@ import { withTerminals } from '../terminal/scripts.js';
 
 export type Query = Partial<TimelineRequest>;
 
-/** Returns "" for "". Throws INVALID_FIELD. */
+/** Converts a time, or a duration before now, to RFC 3339. Returns "" for "". Throws INVALID_FIELD. */
 export function timeOf(field: string, value: string, clock: Clock): string {
   if (value === '') return '';
   const at = momentOf(value, clock.now());
@@ -20,7 +20,10 @@ export function timeOf(field: string, value: string, clock: Clock): string {
   return rfc3339(at);
 }
 
-/** Passes on the entries as the user may see them. Resolves at the end of the stream, or when the call is cancelled. */
+/**
+ * Passes the entries to `onEntries`, with the values hidden that the user may not see. Resolves at the end of the
+ * stream, or when the call is cancelled.
+ */
 export async function read(
   { cluster, call, user }: Context,
   query: Query,
@@ -40,7 +43,7 @@ export async function read(
 
 export interface Past {
   entries: TimelineEntry[];
-  /** Where a stream can continue. */
+  /** The position at which a stream can resume. */
   position: string;
 }
 

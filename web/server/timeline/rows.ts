@@ -13,7 +13,7 @@ const range = { since: text, until: text };
 const time = v.pipe(v.number(), v.minValue(0), v.maxValue(Date.UTC(9999, 0)));
 const most = v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(limits.page_happenings_max));
 
-/** The history gets one point a minute, whatever changes in the cluster. */
+/** A fixed interval, since the usage history gets one point a minute, whatever changes in the cluster. */
 const CHARTS_PACE = { least: 15_000, most: 15_000 };
 
 export const timelineRows: Rows<TimelineCalls> = {

@@ -1,4 +1,7 @@
-/** Keeps a tab's copy of the story current. Each call begins with all of it, so a lost connection doubles nothing. */
+/**
+ * Keeps a browser tab's copy of the timeline up to date (the call `timeline.story`). Each call begins with a full
+ * snapshot, so a reconnect creates no duplicates.
+ */
 import { DAY, parseTime, rfc3339, type Cancel, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
@@ -12,13 +15,16 @@ import { drained, type Channel } from '../row.js';
 import { happeningOf } from './happening.js';
 import { read, readPast, timeOf, type Past, type Query } from './reading.js';
 
-/** What happens within this time is sent together. */
+/** Events within this time are sent as one batch. */
 const GATHERING: Millis = 200;
-/** Deploys and repeats make one item of many entries. */
+/**
+ * How many entries are read for each requested event, since deploys and repetitions merge many entries into one event.
+ */
 const ENTRIES_PER_ITEM = 40;
 
 export async function tellStory(request: StoryRequest, context: Context, channel: Channel<StoryChange>): Promise<void> {
-  // A story only grows, so it is read again when it is full. The manager has folded the repeats by then.
+  // The grouped timeline only grows, so it is read afresh when it reaches its limit. By then, the manager has merged
+  // the repetitions.
   while ((await tellUntilFull(request, context, channel)) === 'full') await drained(channel);
 }
 
@@ -63,7 +69,10 @@ async function tellUntilFull(
   return full.signal.aborted ? 'full' : 'over';
 }
 
-/** Reads the last entries of all types, and then only changes before them. So a crash loop cannot push out its cause. */
+/**
+ * Reads the latest entries of all types, and before them only changes, so that a crash loop cannot push out the change
+ * that caused it.
+ */
 async function pastOf(
   context: Context,
   query: Query & { since: string; types: string[] },
@@ -83,12 +92,15 @@ async function pastOf(
   };
 }
 
-/** The story, and what the tab has of it. */
+/** Groups entries into timeline items, and tracks which of them the tab already has. */
 class Copy {
   readonly #story = new Story();
   readonly #request: StoryRequest;
   readonly #cutAt: Millis | null;
-  /** The entries that each item consisted of when it was sent. A story replaces an entry, and never changes one. */
+  /**
+   * The entries that each item had when it was sent. Entries are replaced and never mutated, so they can be compared by
+   * identity.
+   */
   #sent: Map<Item, TimelineEntry[]> | undefined;
 
   constructor(request: StoryRequest, cutAt: Millis | null) {
@@ -100,7 +112,7 @@ class Copy {
     for (const entry of entries) this.#story.add(entry);
   }
 
-  /** Returns what the tab lacks, if anything. */
+  /** Returns the update that the tab is missing, or undefined if there is none. */
   change(): StoryChange | undefined {
     const { items } = this.#story;
     const shown = items.slice(-this.#request.most);

@@ -1,4 +1,7 @@
-/** What `set`, `import` and `rm` share: they store the change, and deploy it. */
+/**
+ * Shared by `stack env set`, `import` and `rm`: stores a change of a stack's variables in the cluster, and deploys it.
+ * A stored variable is either sealed (only tasks get its value) or plain.
+ */
 import type { Command } from 'commander';
 import { someOf } from '../../../../lib/some-of.js';
 import { STACK_LABEL } from '../../../../model/labels.js';

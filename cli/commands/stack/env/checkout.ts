@@ -1,4 +1,7 @@
-/** A change of variables needs no stack files. If they are at hand, they show where each variable is used. */
+/**
+ * Checks a change of stored variables against the local stack files (the "checkout"). The files are optional, but show
+ * where each variable is used, and so whether it can be sealed (only tasks get its value) or must be plain.
+ */
 import type { Command } from 'commander';
 import { SwarmError } from '../../../../lib/errors.js';
 import { maskedValue } from '../../../../model/access/passwords.js';
@@ -22,7 +25,7 @@ export const addCheckoutOption = (command: Command): Command =>
     collect,
   );
 
-/** Undefined: there are no stack files. */
+/** Returns undefined if there are no stack files. */
 export async function readCheckout(io: Io, stack: string, options: FileOptions): Promise<LoadInput | undefined> {
   try {
     return (await inputOf({ ...io, err: () => undefined }, options, { name: stack, toBuild: true })).input;
@@ -32,7 +35,10 @@ export async function readCheckout(io: Io, stack: string, options: FileOptions):
   }
 }
 
-/** Returns the name under which the files know an env file: its own if a service has it as an `env_file`. */
+/**
+ * Returns the name by which the stack files refer to an env file: its own path if a service lists it in `env_file`,
+ * else ".env".
+ */
 export function envFileNameOf(path: string, input: LoadInput | undefined): string {
   const project = input && examineStack(input).project;
   const files = Object.values(project?.services ?? {}).flatMap(({ env_file = [] }) => env_file);
@@ -40,7 +46,10 @@ export function envFileNameOf(path: string, input: LoadInput | undefined): strin
   return project && isNamed ? project.source.stored.fileAt(path) : DEFAULT_ENV_FILE;
 }
 
-/** Makes the variables plain whose sealing would change a deploy, and warns of other changes. `text`: of the env file. */
+/**
+ * For an import: makes a variable plain if sealing it would change the result of a deploy, and warns about the
+ * remaining differences. `text` is the content of the env file.
+ */
 export async function keepMeaning(
   app: App,
   input: LoadInput | undefined,
@@ -67,7 +76,10 @@ export async function keepMeaning(
   return { ...asked, set: set.map((one) => (plain.includes(one.name) ? { ...one, visibility: 'plain' } : one)) };
 }
 
-/** Makes the variables plain that the files need in keys such as `image`, unless they look like passwords. */
+/**
+ * Makes a variable plain if the stack files use it in a key such as `image`, where a sealed value cannot work. Warns
+ * instead if the value looks like a password, is generated, or was explicitly sealed.
+ */
 export async function fittedTo(
   app: App,
   input: LoadInput | undefined,

@@ -60,7 +60,7 @@ Examples:
         value,
         generate: false,
         derived_from: derivations.get(key)?.sources ?? [],
-        // These are settings of the command, and not of a task.
+        // COMPOSE_* variables configure the command, not a task, so they cannot be sealed.
         visibility: plain.includes(key) || key.startsWith('COMPOSE_') ? 'plain' : 'as_before',
       }));
       const asked = { stack, set, remove: [], imported_file, mayReplace: options.replace };
@@ -70,7 +70,10 @@ Examples:
   );
 };
 
-/** Nobody can read a sealed value back, so a doubt stops the import. No message quotes a line. Throws USAGE. */
+/**
+ * Treats even warnings as errors, because nobody can read a sealed value back to check it. No message quotes a line,
+ * which may contain a secret. Throws USAGE.
+ */
 function variablesOfFile(path: string, written: string, { env }: Io, { raw }: Options) {
   const text = written.replace(/\r\n?/g, '\n');
   const ofShell = new Map(Object.entries(env).map(([name, value = '']) => [name, value]));

@@ -34,7 +34,7 @@ Examples:
   );
   command.action(
     app.action<Options>(async ([operand = '', ...words], options) => {
-      // The error for an invalid name would print the value.
+      // Checked first, because the error for an invalid stack name would print the variable's value.
       if (operand.includes('=')) throw swarmError('USAGE', { why: 'name the stack before the variables' });
       const stack = checkStackName(operand);
       const request = { stack, set: await settingsOf(app.io, words, options), remove: [], imported_file: '' };
@@ -63,8 +63,8 @@ async function settingsOf(
 }
 
 /**
- * `echo` and editors end a password with a line break, which a key of several lines needs. No input is more likely a
- * failed command than an empty value.
+ * Strips the final line break of a single line, which `echo` and editors add to a password. Keeps multi-line values,
+ * such as keys, unchanged. Rejects empty input, which is more likely a failed command than an empty value.
  */
 async function readValue(io: Io, name: string): Promise<string> {
   const input = await io.readSecret(`Value of ${name}: `, { isExact: true });

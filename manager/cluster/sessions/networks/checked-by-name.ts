@@ -1,9 +1,12 @@
-/** Finds checks that call their own service by its name, as `wget http://api/` does. Pure. */
+/** Detects health and readiness checks that call their own service by its name, as `wget http://api/` does. Pure. */
 import { fillPlaceholders } from '../../../../model/variables/placeholders.js';
 import type { TaskSpec } from '../../../../proto/types.js';
 import type { StoreView } from '../../../store/kinds.js';
 
-/** Whether the health check or the readiness command has one of these names in an argument, or in a variable of one. */
+/**
+ * Whether the health check or the readiness command has one of these names in an argument, or in an environment
+ * variable that an argument refers to.
+ */
 export function isCheckedByName(
   { container_spec: container, ready }: TaskSpec,
   names: readonly string[],
@@ -12,7 +15,7 @@ export function isCheckedByName(
   const valueOf = (name: string) =>
     secrets?.get(container.variables.find((one) => one.name === name)?.secret_id ?? '')?.spec.data.toString();
   const commands = [container.healthcheck?.test.slice(1) ?? [], ready?.command ?? []];
-  // Programs are often called like their service: "consul members".
+  // Skips the program's name, which is often that of its service: "consul members".
   const args = commands.map((command) => command.join(' ').replace(/^\s*\S+/, '')).join(' ');
   const variables = new Set(Array.from(args.matchAll(/\$\{?(\w+)/g), ([, name]) => name));
   const values = container.env.filter((entry) => variables.has(entry.split('=', 1)[0]));

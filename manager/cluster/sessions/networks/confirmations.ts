@@ -1,4 +1,7 @@
-/** Answers the leader's questions whether the nodes of this manager have changes of their networks in force. */
+/**
+ * Before a task is stopped, the leader asks each manager whether the nodes of its sessions have applied the network
+ * changes up to a store index. This class waits for those nodes, and then answers.
+ */
 import type { Cancel, Clock } from '../../../../lib/clock.js';
 import type { Log } from '../../../../lib/log.js';
 import type { InForceQuestion } from '../../../../proto/gen/swarm/v1/InForceQuestion.js';
@@ -19,14 +22,14 @@ export interface ConfirmationsOptions {
 
 export class Confirmations {
   readonly #options: ConfirmationsOptions;
-  /** One function for each open question, which gives it up. */
+  /** One function for each open question, which cancels it. */
   readonly #open = new Set<Cancel>();
 
   constructor(options: ConfirmationsOptions) {
     this.#options = options;
   }
 
-  /** Gives no answer once the stop that depends on it has begun anyway. */
+  /** Sends no answer after the question's timeout, since the stop that depends on it begins then anyway. */
   asked({ id, index, network_ids, task_ids, drain }: InForceQuestion): void {
     const { view, clock, log, applied, sessionsIn, answer } = this.#options;
     const behind = new Set<Session>();
@@ -55,7 +58,7 @@ export class Confirmations {
     cancels.push(clock.after(patienceFor({ task_ids, drain }, view), giveUp));
     cancels.push(applied.when(index, waitForNodes));
   }
-  /** Forgets all questions. Those of another leader have other ids. */
+  /** Cancels all open questions. A new leader asks with new ids. */
   clear(): void {
     for (const end of this.#open) end();
   }

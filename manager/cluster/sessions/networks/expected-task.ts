@@ -1,4 +1,7 @@
-/** Decides whether the visitors of a service without a serving task should wait for one. Pure. */
+/**
+ * Decides whether the proxy should hold the requests to a service that has no serving task, because one is expected
+ * soon. Pure.
+ */
 import { taskReason, type TaskReason } from '../../../../model/reasons.js';
 import { isPortOverdue, runsUnready } from '../../../../model/task/readiness.js';
 import { isWanted } from '../../../../model/task/state.js';
@@ -8,10 +11,10 @@ import { hasCrashed } from '../../../rules/tasks/restart.js';
 import { hasEnded } from '../../../rules/tasks/task.js';
 import type { StoreView } from '../../../store/kinds.js';
 
-/** Early failures in a row that make a crash loop. A single one is common while a database starts. */
+/** This many early failures in a row are a crash loop. A single failure is common while a database starts. */
 const CRASH_LOOP = 2;
 
-/** These last until a host returns, or a person acts. */
+/** A task with one of these reasons waits until a host returns, or a person acts. */
 const BLOCKED: readonly (TaskReason | undefined)[] = [
   'no_node',
   'node_down',
@@ -23,8 +26,9 @@ const BLOCKED: readonly (TaskReason | undefined)[] = [
 ];
 
 /**
- * A wanted task counts unless something speaks against it, even one that has just ended or lost its node. So the answer
- * is already in the proxies when a task is withdrawn, and stays until the orchestrator has decided about its successor.
+ * A task that should run counts unless it is stuck or gets no traffic, even if it has just exited or lost its node. So
+ * the proxies already have the result when a task is withdrawn, and it stays true until the orchestrator has decided
+ * about the replacement.
  */
 export function expectsTask(service: Service, view: StoreView): boolean {
   if (service.stopped) return false;

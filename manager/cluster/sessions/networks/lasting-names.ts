@@ -1,7 +1,7 @@
 /**
- * Names that a task has in its networks, and that its successor inherits. Members of a clustered database find each
- * other by them. They point to the task from its start, healthy or not, since many such programs become healthy only
- * together. Pure.
+ * Stable DNS names (`lasting_names` in an endpoint): names that a task has in its networks, and that its replacement
+ * inherits. Members of a clustered database find each other by them. They resolve to the task from its start, healthy
+ * or not, since many such programs become healthy only together. Pure.
  */
 import { SwarmError } from '../../../../lib/errors.js';
 import { limits } from '../../../../lib/limits.js';
@@ -13,7 +13,7 @@ import type { Node, Service, Task } from '../../../../proto/types.js';
 
 /**
  * Returns the task's hostname, and "1.tasks.db" for each name that its service has in the network. For a global
- * service, that is "h1.tasks.agent". It is not "db-1", because hosts outside have such names.
+ * service, that is "h1.tasks.agent". It is not "db-1", because hosts outside the cluster have such names.
  */
 export function lastingNames(task: Task, networkId: string, node: Node | undefined): string[] {
   const aliases = task.spec.networks.find(({ target }) => target === networkId)?.aliases ?? [];
@@ -24,7 +24,7 @@ export function lastingNames(task: Task, networkId: string, node: Node | undefin
 }
 
 /**
- * Returns the hostname if a template makes it the task's own. Other hostnames do not belong to the task:
+ * Returns the hostname if a template makes it specific to the task. Other hostnames do not belong to the task:
  * "mail.example.com" must lead to the public address, and "{{.Node.Hostname}}" to the node.
  */
 function ownHostname(task: Task, node: Node | undefined): string[] {
@@ -33,7 +33,10 @@ function ownHostname(task: Task, node: Node | undefined): string[] {
   return own === undefined ? [] : [own];
 }
 
-/** Returns the hostname of the service's tasks with a mark for the slot, such as "es0#". "": it has no such form. */
+/**
+ * Returns the hostname of the service's tasks with a placeholder for the slot, such as "es0#". Returns "" if the
+ * hostname does not depend on the slot, or is not a valid name.
+ */
 export function expandSlotHostname({ id, spec }: Service): string {
   try {
     const hostname = expandTemplate(spec.task_template.container_spec.hostname, {

@@ -1,7 +1,7 @@
 /**
- * Traefik requests the list of tasks every 15 seconds, and sends requests to their addresses until it does so again: no
- * name, virtual address or event tells it that a task will stop. So tasks behind Traefik keep serving for that time
- * after they have left the list.
+ * Traefik polls the list of tasks every 15 seconds, and sends requests to their addresses until the next poll: no name,
+ * virtual address or event tells it that a task will stop. So tasks behind Traefik linger: they keep serving for that
+ * time after they have left the list.
  */
 import type { Millis } from '../../../../lib/clock.js';
 import { limits } from '../../../../lib/limits.js';
@@ -12,7 +12,7 @@ import { isServing } from './records.js';
 
 /**
  * Returns how long a stopping task still receives requests. Zero if no other task could take them, or if its version is
- * a bad one: waiting would then do harm.
+ * being rolled back: waiting would then do harm.
  */
 export function lingerOf(task: Task, view: StoreView): Millis {
   const service = view.services.get(task.service_id);

@@ -1,4 +1,8 @@
-/** What one agent has been sent about networks: its groups of records, up to one index of the store. */
+/**
+ * Tracks what one agent has been sent about networks, and computes what it lacks. Network records come in groups: one
+ * for each network, one for peers, and one for proxies. The agent's "scope" is its groups and networks, and its
+ * "position" is that scope together with a store index.
+ */
 import type { NetworkRecords } from '../../../../model/network/facts.js';
 import type { NetworkChanges } from '../../../../proto/gen/swarm/v1/NetworkChanges.js';
 import type { NetworkPosition } from '../../../../proto/gen/swarm/v1/NetworkPosition.js';
@@ -14,14 +18,14 @@ import type { Group } from './records.js';
 export interface NetworkNews {
   /** Encoded fields of NetworkChanges, in the order in which they may be applied. */
   fields: Uint8Array[];
-  /** Items of `packed_records`, which follow them. */
+  /** Items of `packed_records`, which follow `fields`. */
   packed: Uint8Array[];
-  /** They take nothing out of force: they are new records, and endpoints that have not served before. */
+  /** The changes remove or replace nothing in use: they are new records, and endpoints that have not served before. */
   onlyAdds: boolean;
   position: NetworkPosition;
   /** Only the index differs from the position that was sent before. */
   keepsScope: boolean;
-  /** They continue from the position that the agent has named. */
+  /** The changes continue from the position that the agent has asked to resume from. */
   resumes: boolean;
 }
 
@@ -29,21 +33,23 @@ export class NodeNetworks {
   readonly #projection: NetworkProjection;
   readonly #nodeId: string;
   readonly #source: string;
-  /** Told when the node begins or ceases to get the records of a group. */
+  /** Called when the node begins or ceases to get the records of a group. */
   onGroup: (group: Group, isIn: boolean) => void = () => undefined;
   /** Set if the agent reads packed records. */
   packer: SessionPacker | undefined;
   #groups: ReadonlySet<Group> = new Set();
-  /** The networks that the agent has. Undefined: it has this one from another session. */
+  /**
+   * The networks that the agent has, by id. The value is undefined if the agent got the network in an earlier session.
+   */
   readonly #networks = new Map<string, NodeNetwork | undefined>();
   #index = 0;
   #offered: NetworkPosition | undefined;
-  /** Whether the node may take part in other networks than before, or in another way. */
+  /** Whether the node's groups and networks may have changed, and must be computed again. */
   #isStale = true;
-  /** Whether the agent was last sent its present groups and networks. */
+  /** Whether the agent has been sent its current scope. */
   #knowsScope = false;
 
-  /** `source`: see NetworkPosition. */
+  /** `source` names the raft group and the manager's version. A position is only valid for the same source. */
   constructor(projection: NetworkProjection, nodeId: string, source: string) {
     this.#projection = projection;
     this.#nodeId = nodeId;
@@ -56,13 +62,13 @@ export class NodeNetworks {
   has(networkId: string): boolean {
     return this.#networks.has(networkId);
   }
-  /** Whether the agent has not read for so long that the changes since then are forgotten. */
+  /** Whether the agent has not read for so long that the changes since then are no longer kept. */
   get isLeftBehind(): boolean {
     for (const group of this.#groups) if (!this.#projection.logOf(group)?.reaches(this.#index)) return true;
     return false;
   }
 
-  /** The first call of `next` continues from this position if it can. */
+  /** Makes the first call of `takeDelta` continue from this position if it can. */
   offer(position: NetworkPosition): void {
     this.#offered = position;
   }
@@ -91,7 +97,10 @@ export class NodeNetworks {
     return { fields: all, packed, onlyAdds, position, keepsScope, resumes };
   }
 
-  /** A node that names a group which it no longer needs begins again, so it cannot ask for the keys of others. */
+  /**
+   * A node that names a group which it does not need starts from scratch, so it cannot learn the keys of other groups'
+   * records.
+   */
   #resume(): boolean {
     const offered = this.#offered;
     this.#offered = undefined;
@@ -105,7 +114,10 @@ export class NodeNetworks {
     for (const id of offered.network_ids) this.#networks.set(id, undefined);
     return true;
   }
-  /** Returns the fields that come before the records, and those that come after them. */
+  /**
+   * Recomputes the scope. Returns the encoded network updates, which come before the records, and the network removals,
+   * which come after them.
+   */
   #regroup(): { first: Uint8Array[]; last: Uint8Array[]; replaces: boolean } {
     this.#isStale = false;
     const networks = this.#projection.networksOf(this.#nodeId);
@@ -133,7 +145,7 @@ export class NodeNetworks {
 
 const decoder = codec<object, NetworkChanges>('NetworkChanges');
 
-/** Returns everything that a node must have, as it has it after all messages. */
+/** Returns all network records that a node must have, as the node holds them after applying all messages. */
 export function recordsFor(projection: NetworkProjection, nodeId: string): NetworkRecords {
   const all = decoder.decode(Buffer.concat(new NodeNetworks(projection, nodeId, '').next().fields));
   return {

@@ -55,7 +55,10 @@ interface Edition {
   readonly packer: Packer;
 }
 
-/** What the sessions of a manager share. Words of removed services and nodes stay until the numbering begins again. */
+/**
+ * The dictionary that all sessions of a manager share. Words of removed services and nodes stay until it is full, and
+ * is replaced by an empty one.
+ */
 export class Packing {
   readonly #wordsMax: number;
   #edition: Edition = { number: 0, packer: new Packer() };
@@ -118,7 +121,7 @@ export class SessionPacker {
     if (this.#range) this.#items.push(this.#range.page.subarray(this.#range.start, this.#range.end));
     this.#range = undefined;
   }
-  /** Returns false if the agent has the word already. */
+  /** Returns false if the word was sent before. */
   #learns(number: number): boolean {
     const told = this.#told;
     if (told[number] === 1) return false;

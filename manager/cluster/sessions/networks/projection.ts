@@ -1,7 +1,8 @@
 /**
- * What nodes must know about networks and routes, derived from the store: records by key, and which nodes get them. Built once
- * from everything that is stored, then updated by the events of each commit, at a cost in proportion to what they
- * change. Every manager derives the same records for an index.
+ * The projection: the network and route records that nodes need, derived from the store. Records come in groups, each
+ * of which goes to the same nodes: one group for each network, PEERS for the nodes' addresses, and PROXY for routes.
+ * The projection is built once from the whole store, and then updated by the events of each commit, at a cost in
+ * proportion to what they change. Every manager derives the same records for a store index.
  */
 import { encryptionOf, isBehindNat } from '../../../../model/network/encryption.js';
 import { isUsable } from '../../../../model/network/needs.js';
@@ -40,7 +41,7 @@ export interface Touched {
   groups: Set<Group>;
   /** Networks whose own record may have changed, for every node that has them. */
   networks: Set<string>;
-  /** Nodes that may take part in other networks than before, or in another way. */
+  /** Nodes whose set of networks, or whose role in them, may have changed. */
   nodes: Set<string>;
 }
 const untouched = (): Touched => ({ groups: new Set(), networks: new Set(), nodes: new Set() });
@@ -62,12 +63,17 @@ export class NetworkProjection {
     cluster: new Map(),
     host: new Map(),
   };
-  /** By node and network: the number of reasons why the node takes part. */
+  /** By node and network: how many endpoints and attachments make the node a member of the network. */
   readonly #reasons = new Map<string, Map<Group, number>>();
   readonly #ranges = new Map<string, readonly string[]>();
-  /** The number of published ports, and of services with routes. With any of them, every node is in the mesh. */
+  /**
+   * The number of published ports, and of services with routes. With any of them, every node is in the routing mesh.
+   */
   readonly #entrances = { ports: 0, routes: 0 };
-  /** The nodes that are down, and whose hosts answer. Whether their tasks serve depends on all others of a service. */
+  /**
+   * The nodes that are down, and whose hosts answer. Whether their tasks serve depends on all other tasks of their
+   * services.
+   */
   readonly #downButReachable = new Set<string>();
   #ingress: string | undefined;
   #encrypts = false;
@@ -87,7 +93,7 @@ export class NetworkProjection {
     this.#putHosts([...view.services.values()].flatMap(claimedHosts));
   }
 
-  /** Index of the last commit that was noted. */
+  /** Index of the last commit that was applied. */
   get index(): number {
     return this.#index;
   }
@@ -110,9 +116,9 @@ export class NetworkProjection {
     return networkIds.some((id) => reasons?.has(id) || (id === this.#ingress && this.#isMeshInUse));
   }
   /**
-   * Returns the networks that the node must have, by id: those whose records it gets, and those of its ended tasks that
-   * are still stored. So the next task need not wait for its network, and the engine creates networks less often. If an
-   * engine stops while it creates a network, it may refuse that network from then on.
+   * Returns the networks that the node must have, by id: those whose records it gets, and those of its terminal tasks
+   * that are still stored. So the next task need not wait for its network, and the engine creates networks less often.
+   * That matters because an engine that stops while it creates a network may refuse that network from then on.
    */
   networksOf(nodeId: string): Map<string, NodeNetwork> {
     const ids = this.groupsOf(nodeId);
@@ -125,7 +131,7 @@ export class NetworkProjection {
     }
     return networks;
   }
-  /** Returns undefined for a network that is gone. */
+  /** Returns the change log of a group's records. Undefined for a network that is gone. */
   logOf(group: Group): RecordLog | undefined {
     return this.#exists(group) ? this.#log(group) : this.#logs.get(group);
   }
@@ -144,7 +150,10 @@ export class NetworkProjection {
     for (const id of this.#downButReachable) this.#putTasks(this.#view.tasks.byNode(id));
     return this.#touched;
   }
-  /** Forgets the records that were removed up to `index`. An agent that has not learnt of them needs all records. */
+  /**
+   * Forgets the records that were removed up to `index`. An agent that has missed these removals then needs all records
+   * again.
+   */
   forget(index: number): void {
     for (const [group, log] of this.#logs) {
       log.forget(index);
@@ -212,10 +221,10 @@ export class NetworkProjection {
     this.#putTasks(abandonedBeside(task, this.#view));
     if (task.networks.length === 0 && !old?.networks.length) return;
     this.#put('task', task.id, action === 'remove' ? [] : this.#recordsOf(task));
-    // The networks that a node keeps depend on its tasks, including ended ones.
+    // The networks that a node keeps depend on its tasks, including terminal ones.
     if (old?.node_id !== task.node_id || !sameMessage(old.networks, task.networks))
       this.#touched.nodes.add(task.node_id).add(old?.node_id ?? '');
-    // When a service has given up a name, the name disappears with the last task that has it.
+    // When a service has dropped an alias, the alias disappears with the last task that has it.
     const service = this.#view.services.get(task.service_id);
     if (!service) return;
     const had = action !== 'create' && keepsAliases(old ?? task, service);
@@ -238,13 +247,16 @@ export class NetworkProjection {
     } else this.#putNode(node);
     const changesPart = old !== undefined && [runsProxy, isBehindNat].some((fact) => fact(old) !== fact(node));
     if (changesPart || !sameMessage(old?.attachments, node.attachments)) this.#touched.nodes.add(node.id);
-    // Whether its tasks serve depends on its status, and their lasting names on its description.
+    // Whether the node's tasks serve depends on its status, and their stable names on its description.
     if (!old || !isSameState(old.status, node.status) || !isSameHost(old.description, node.description)) {
       const tasks = [...this.#view.tasks.byNode(node.id)];
       this.#putTasks(new Set(tasks.flatMap((task) => [task, ...abandonedBeside(task, this.#view)])));
     }
   }
-  /** Derives again the records that refer to the network. All may refer to the ingress network, which rarely changes. */
+  /**
+   * Derives again the records that refer to the network. All records may refer to the ingress network, which rarely
+   * changes.
+   */
   #noteNetwork({ id, spec }: Network, action: StoreEvent['action']): void {
     const view = this.#view;
     const encrypted = this.#encrypts;

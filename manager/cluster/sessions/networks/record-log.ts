@@ -1,7 +1,8 @@
 /**
- * The records of one group, in the order of their last changes. Removed ones stay for a while. So the changes since any
- * recent index of the store cost only as much as they are, and nothing has to be remembered for each node. Each version
- * of a record is encoded once, for all nodes.
+ * The change log of one group of network records (those that go to the same nodes), in the order of their last changes.
+ * Removed records stay for a while as tombstones. So finding the changes since any recent store index costs time in
+ * proportion to their number, and needs no state for each node. Each version of a record is encoded once, for all
+ * nodes.
  */
 import type { NetworkChangesInput } from '../../../../proto/gen/swarm/v1/NetworkChanges.js';
 import { codec } from '../../../../proto/messages.js';
@@ -17,7 +18,7 @@ export interface Fields {
   updates: Uint8Array[];
   /** Takes the updates that can be packed. */
   packer: SessionPacker | undefined;
-  /** Whether an update may end something that the node has in force. */
+  /** Whether an update may replace something that the node is using, so that the node must acknowledge it. */
   replaces: boolean;
 }
 
@@ -28,10 +29,10 @@ class Entry implements PackableRecord {
   readonly isRemoved: boolean;
   /** The node that the record is about, or "". */
   readonly home: string;
-  /** Whether other nodes need this version, and whether they may have an earlier one. */
+  /** Whether nodes other than `homeNodeId` need this version. `wasShared`: whether they may have an earlier version. */
   readonly isShared: boolean;
   readonly wasShared: boolean;
-  /** Whether this version or an earlier one leads connections anywhere, and whether an earlier one does. */
+  /** Whether this version or an earlier one can receive connections. `replaces`: whether an earlier one could. */
   readonly hasServed: boolean;
   readonly replaces: boolean;
   isLatest = true;
@@ -51,7 +52,7 @@ class Entry implements PackableRecord {
     this.hasServed = this.replaces || record.kind !== 'endpoints' || record.value.serving || record.own.serving;
   }
 
-  /** Adds what the node needs of this entry. `hasEarlier`: it may have an earlier version. */
+  /** Adds what the node needs of this entry. `hasEarlier`: the node may have an earlier version. */
   addTo(fields: Fields, nodeId: string, hasEarlier: boolean, pages: PackedPages): void {
     const { record } = this;
     const { removals, updates, packer } = fields;
@@ -81,7 +82,7 @@ export class RecordLog {
   #horizon: number;
   #changedAt: number;
 
-  /** `since`: what happened up to this index is unknown. */
+  /** `since`: the store index up to which changes are unknown. */
   constructor(since: number) {
     this.#horizon = since;
     this.#changedAt = since;
@@ -106,7 +107,7 @@ export class RecordLog {
     for (const { record, isRemoved } of this.#latest.values()) if (!isRemoved) yield record;
   }
 
-  /** Returns false if the record is there already. */
+  /** Returns false if an equal record is there already. */
   put(id: string, record: ProjectedRecord, index: number): boolean {
     if (sameMessage(this.get(id), record)) return false;
     this.#append(id, new Entry(record, index, false, this.#latest.get(id)));
@@ -127,7 +128,9 @@ export class RecordLog {
     this.#compact();
   }
 
-  /** Adds what a node needs that has the records as they were at `index`. Undefined: it has none. */
+  /**
+   * Adds the changes for a node that has the records as they were at `index`. With `index` undefined, adds all records.
+   */
   addChanges(fields: Fields, nodeId: string, index: number | undefined): void {
     const first = index === undefined ? 0 : this.#entries.findLastIndex((entry) => entry.index <= index) + 1;
     for (let at = first; at < this.#entries.length; at++) {

@@ -1,4 +1,7 @@
-/** Derives the records of one stored object, as nodes receive them (proto/dispatcher.proto, NetworkChanges). Pure. */
+/**
+ * Derives the network records of one stored object, as nodes receive them (proto/dispatcher.proto, NetworkChanges).
+ * Pure.
+ */
 import { limits } from '../../../../lib/limits.js';
 import { readStackLabel } from '../../../../model/labels.js';
 import { encryptionOf, encryptionStateOf, isBehindNat } from '../../../../model/network/encryption.js';
@@ -33,8 +36,9 @@ import { expandSlotHostname, lastingNames } from './lasting-names.js';
 import { awaitsReplacement, isReplaced } from './replaced.js';
 
 /**
- * Records that go to the same nodes. The records of a network go to the nodes that take part in it. The records of
- * nodes go to every node that takes part in any network. Those of routes go to the nodes that run a proxy.
+ * The id of a group of records that go to the same nodes. A network's id: its records go to the nodes in that network.
+ * PEERS: the records of nodes go to every node that is in any network. PROXY: the records of routes go to the nodes
+ * that run a proxy.
  */
 export type Group = string;
 export const PEERS: Group = 'peers';
@@ -56,7 +60,7 @@ export type RecordKind = ProjectedRecord['kind'];
 
 export const keyOf = ({ kind, value }: ProjectedRecord): string => (kind === 'peers' ? value.node_id : value.key);
 
-/** Returns the task's endpoints. They exist from the time its node must know the task until the task has ended. */
+/** Returns the task's endpoints. They exist from the time its node must know the task until the task is terminal. */
 export function endpointsOf(task: Task, view: StoreView): ProjectedRecord[] {
   if (!isAssigned(task) || isTerminal(task.status.state)) return [];
   const serving = isServing(task, view);
@@ -65,7 +69,8 @@ export function endpointsOf(task: Task, view: StoreView): ProjectedRecord[] {
   const node = view.nodes.get(task.node_id);
   return task.networks.map(({ network_id, addresses }) => {
     const plain = addresses.map(withoutPrefix);
-    // The ingress network has no names, and only published ports and routes lead into it. Every node gets its records.
+    // The ingress network has no DNS names, since only published ports and routes lead into it. Every node gets its
+    // records.
     const isOfMesh = view.networks.get(network_id)?.spec.ingress === true;
     const value: NetworkEndpoint = {
       key: `${task.id}/${network_id}`,
@@ -88,18 +93,20 @@ export function endpointsOf(task: Task, view: StoreView): ProjectedRecord[] {
   });
 }
 
-/** Whether the task can get new connections, by its last known status: it runs, is healthy, ready and wanted. */
+/**
+ * Whether the task can get new connections, by its last known status: it runs, is healthy, and ready, and its desired
+ * state is `running`.
+ */
 export const isWilling = (task: Task): boolean => isAble(task) && task.desired_state === 'running';
 const isAble = ({ status, run }: Task): boolean => !run && isReadyForPeers({ status }) && !status.withdrawn;
 
 /**
  * Whether all nodes send new connections to the task. As a rule, its node must be up, and must have reported the task
- * since it was last down. The node itself ignores that: it was there all the time, and if the task runs, local clients
- * can use it.
+ * since it was last down. The task's own node ignores that rule: if the task runs, local clients can use it.
  *
- * While the host of a node that is down answers, its tasks keep their clients until they or their data are
- * replaced. Some never are, such as a database with its volume. Nobody reports their health, so any other task that
- * serves is the better choice.
+ * While the host of a node that is down answers, its tasks keep their clients until they or their data are replaced.
+ * Some never are, such as a database with its volume. Nobody reports their health, so any other task that serves is
+ * preferred.
  */
 export function isServing(task: Task, view: StoreView): boolean {
   const node = view.nodes.get(task.node_id);
@@ -110,7 +117,10 @@ export function isServing(task: Task, view: StoreView): boolean {
   return host_reachable && isNeeded && hasTrueCopies(task, view) && !isServedElsewhere(task, view);
 }
 
-/** Writes would be lost from the moment that other data begins to take the place of the task's. */
+/**
+ * Whether the task's volumes are still the true (authoritative) copies. Writes would be lost once another copy begins
+ * to replace them.
+ */
 function hasTrueCopies(task: Task, view: StoreView): boolean {
   const service = view.services.get(task.service_id);
   if (!service || whyOffVolume(task, service, view)) return false;
@@ -122,7 +132,7 @@ function isServedElsewhere({ service_id }: Task, view: StoreView): boolean {
   return false;
 }
 
-/** Returns the service's names and virtual addresses, and the ports that it publishes through the mesh. */
+/** Returns the service's names and virtual addresses, and the ports that it publishes through the routing mesh. */
 export function serviceRecords(service: Service, view: StoreView): ProjectedRecord[] {
   const { spec, endpoint } = service;
   const ingress = ingressOf(view);
@@ -130,10 +140,10 @@ export function serviceRecords(service: Service, view: StoreView): ProjectedReco
   const configs = new Map(spec.task_template.networks.map((config) => [config.target, config]));
   const olderTasks = [...view.tasks.byService(service.id)].filter((task) => keepsAliases(task, service));
   const records: ProjectedRecord[] = [];
-  // Tasks of an earlier version may still be in a network that the service has left. Its virtual address there shows
-  // that.
+  // Tasks of an earlier version may still be in a network that the service has left. The service then still has its
+  // virtual address there.
   for (const network_id of new Set([...configs.keys(), ...virtual.keys()])) {
-    // Services do not find each other in the mesh's network.
+    // There is no service discovery in the ingress network.
     if (view.networks.get(network_id)?.spec.ingress !== false) continue;
     const aliases = namesIn(network_id, configs.get(network_id)?.aliases ?? [], olderTasks);
     const value: NetworkService = {
@@ -163,8 +173,8 @@ export function serviceRecords(service: Service, view: StoreView): ProjectedReco
 }
 
 /**
- * Whether the task is active and was created with other names than its service has now. Such names last as long as the
- * task.
+ * Whether the task is active, and was created from another spec than its service has now, with network aliases. These
+ * aliases last as long as the task.
  */
 export function keepsAliases(task: Task, { spec }: Service): boolean {
   if (task.spec === spec.task_template || !isAssigned(task) || isTerminal(task.status.state)) return false;
@@ -178,8 +188,8 @@ function namesIn(networkId: string, aliases: readonly string[], olderTasks: read
 }
 
 /**
- * Returns the node as its peers see it, and its containers that were started by hand. `encrypts`: some network is
- * encrypted. Otherwise the key is left out, so that a new key is not sent to all nodes for no use.
+ * Returns the node's peer record, and the endpoints of its containers that were started by hand. `encrypts`: some
+ * network is encrypted. Otherwise the key is left out, so that a new key is not sent to all nodes needlessly.
  */
 export function nodeRecords(node: Node, view: StoreView, encrypts: boolean): ProjectedRecord[] {
   const addr = dataPathOf(node);
@@ -249,13 +259,16 @@ export function networkRecord(network: Network, nodeId: string, view: StoreView)
   };
 }
 
-/** Returns the node's addresses in the ingress network, or in one of its extensions. They hold for all of these. */
+/**
+ * Returns the node's addresses in the ingress network, or in one of its extensions. They are valid in all of these
+ * networks.
+ */
 const meshAddressesOf = ({ attachments }: Node, view: StoreView): string[] =>
   attachments.flatMap(({ network_id, addresses }) => (view.networks.get(network_id)?.spec.ingress ? addresses : []));
 
 /**
- * Returns the networks in which the node takes part without a task: attachable ones in which it has a range, and
- * extensions of the ingress network.
+ * Returns the networks in which the node takes part without a task: attachable ones in which it has an address range,
+ * and extensions of the ingress network.
  */
 export const rangesOf = (node: Node, view: StoreView): string[] =>
   node.attachments.flatMap(({ network_id }) => {

@@ -1,16 +1,19 @@
-/** Decides which tasks lose their connections before they have ended (`NetworkEndpoint.replaced`). Pure. */
+/**
+ * Decides which tasks lose their connections before they are terminal, because their node is down and they have been
+ * replaced (`NetworkEndpoint.replaced`). Pure.
+ */
 import { isWanted } from '../../../../model/task/state.js';
 import type { Task } from '../../../../proto/types.js';
 import { hasEnded, isAlive, isLost, tasksOfSlot } from '../../../rules/tasks/task.js';
 import type { StoreView } from '../../../store/types.js';
 
-/** Whether the task must stop, but its node cannot be told. */
+/** Whether the task must stop, but its node is down and cannot get the order. */
 const isAbandoned = (task: Task, view: StoreView): boolean => !isWanted(task) && !hasEnded(task) && isLost(task, view);
 
 /**
- * Whether the cluster goes on without the task: its successor has a node, or it gets none. Until then, the task may be
- * all that its clients have, since perhaps only the managers have lost it. The successor need not run: a lock of the
- * old task may keep it from becoming healthy.
+ * Whether an abandoned task has been replaced: its successor in the slot has a node, or it gets no successor. Until
+ * then, the task may be all that its clients have, since perhaps only the managers cannot reach it. The successor need
+ * not run yet: a lock that the old task holds may keep it from becoming healthy.
  */
 export function isReplaced(task: Task, view: StoreView): boolean {
   if (!isAbandoned(task, view)) return false;
@@ -18,12 +21,12 @@ export function isReplaced(task: Task, view: StoreView): boolean {
   return successors.length === 0 || successors.some((successor) => isAlive(successor, view));
 }
 
-/** Whether the task was given up with its node, and no other node can take its successor yet. */
+/** Whether the task is abandoned, and no other node can take its successor yet. */
 export const awaitsReplacement = (task: Task, view: StoreView): boolean =>
   isAbandoned(task, view) && !isReplaced(task, view);
 
 /** Returns the tasks for which a change of this task, or of its node, may change `isReplaced`. */
 export function abandonedBeside(task: Task, view: StoreView): Task[] {
-  if (task.slot === 0 && !isLost(task, view)) return []; // saves reading all tasks of the node
+  if (task.slot === 0 && !isLost(task, view)) return []; // avoids reading all tasks of the node
   return tasksOfSlot(view, task).filter((other) => isAbandoned(other, view));
 }

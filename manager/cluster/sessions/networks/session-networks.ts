@@ -1,6 +1,7 @@
 /**
- * The sessions' part in networks: finds those that a change of the projection concerns, and delays stop orders until
- * endpoints are withdrawn.
+ * Distributes network records to this manager's sessions: finds the sessions that a change of the projection (the
+ * records derived from the store) affects. Also delays each task's stop order until its endpoints are withdrawn, that
+ * is, until no node sends it new connections.
  */
 import { must } from '../../../../lib/assert.js';
 import { millisToNanos, type Clock, type Millis } from '../../../../lib/clock.js';
@@ -34,12 +35,12 @@ export interface SessionNetworksOptions {
   view: StoreView;
   clock: Clock;
   log: Log;
-  /** See NetworkPosition.source. */
+  /** Names the raft group and the manager's version. An agent can only resume from a position of the same source. */
   source: string;
   applied: IndexWaiters;
   toLeader: (message: Partial<ToLeader>) => void;
   sessionOf: (nodeId: string) => Session | undefined;
-  /** Sends what the session has recorded. */
+  /** Schedules the delivery of the session's pending changes. */
   send: (session: Session) => void;
 }
 
@@ -48,13 +49,19 @@ export class SessionNetworks {
   readonly #withdrawals: Withdrawals;
   readonly #confirmations: Confirmations;
   readonly #packing = new Packing();
-  /** Sessions between their hello and their full set, and those after it. */
+  /** Sessions between their hello and their first, full set of assignments. `#started` has those after it. */
   readonly #expected = new Set<Session>();
   readonly #started = new Set<Session>();
   readonly #subscribers = new Map<Group, Set<Session>>();
-  /** Nodes that get no more records of a group, but have not confirmed that. Their old ones may still be in force. */
+  /**
+   * Sessions that get no more records of a group, but have not acknowledged that. Their nodes may still use the old
+   * records.
+   */
   readonly #leaving = new Set<{ session: Session; group: Group }>();
-  /** By task: until when it lingers. Every manager notes that, since the task's node may change to any. */
+  /**
+   * By task id: until when a stopping task keeps serving (lingering.ts). Every manager tracks this, since the task's
+   * node may move to any manager.
+   */
   readonly #lingering = new Map<string, Millis>();
   #projection: NetworkProjection | undefined;
   #swept = { at: 0, index: 0 };
@@ -87,7 +94,6 @@ export class SessionNetworks {
   forNode(nodeId: string): NodeNetworks {
     return new NodeNetworks(this.projection, nodeId, this.#options.source);
   }
-  /** The session has said hello. */
   expect(session: Session, { network_position, unpacks_records }: AgentHello): void {
     this.#expected.add(session);
     if (network_position) session.networks.offer(network_position);
@@ -98,9 +104,9 @@ export class SessionNetworks {
     };
   }
   /**
-   * Returns the tasks of a full set as the agent must see them: a task that waits for its withdrawal is still wanted. A
-   * node that was away may still connect its own clients to endpoints that the others have removed, so its confirmation
-   * is always needed.
+   * Returns the tasks of a full set as the agent must see them: a task that waits for its withdrawal keeps the desired
+   * state `running`. A node that was disconnected may still send its own clients to endpoints that the others have
+   * removed, so its confirmation is always needed.
    */
   fullSet(session: Session, tasks: readonly Task[]): Task[] {
     this.#expected.delete(session);
@@ -128,7 +134,10 @@ export class SessionNetworks {
     this.#sweep();
     return changed;
   }
-  /** Tells the node when all nodes that may send connections to its tasks have in force what is stored now. */
+  /**
+   * For a node that shuts down: sends it a `withdrawal_ack` once all nodes that may send connections to its tasks have
+   * applied what is stored now.
+   */
   withdrawNode(session: Session): void {
     if (!session.isStarted) return;
     const tasks = [...this.#options.view.tasks.byNode(session.nodeId)];
@@ -145,7 +154,7 @@ export class SessionNetworks {
     else session.progress.acknowledge(sequence);
   }
 
-  /** A new link to the leader works. */
+  /** Called when a new link to the leader is established. */
   linked(): void {
     this.#confirmations.clear();
     this.#withdrawals.askAgain();
@@ -184,7 +193,7 @@ export class SessionNetworks {
     session.progress.whenDoneWith([], () => this.#leaving.delete(leaving));
   }
 
-  /** Returns the withdrawal that the event begins, if the task's node has its session here. */
+  /** Returns the withdrawal that the event begins, if the task's node has its session with this manager. */
   #noteTask(event: StoreEvent): Withdrawal | undefined {
     if (event.kind !== 'task' || event.object.networks.length === 0) return undefined;
     const { object: task } = event;
@@ -231,7 +240,7 @@ export class SessionNetworks {
   }
 }
 
-/** Whether the task runs and must stop. */
+/** Whether the task is running in a network and must stop. */
 const mayWait = ({ networks, status, desired_state }: Task): boolean =>
   networks.length > 0 && runsForPeers({ status }) && isAtLeast(desired_state, 'shutdown');
 

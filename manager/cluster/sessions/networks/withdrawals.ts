@@ -1,8 +1,11 @@
 /**
- * Delays a task's stop order until no node sends it new connections. Every node first removes the endpoint from its
- * maps, which the leader confirms for the nodes of all managers. SIGTERM follows a moment later, so that connections
- * which are still opening succeed. A routed task also waits until the proxies have no open request to it. Kept only in this manager's memory: another one begins again, and an agent that has
- * received a stop order does not take it back.
+ * Connection draining ("withdrawal"): delays a task's stop order until no node sends it new connections. Every node
+ * first removes the task's endpoint. This manager sends the leader a "question", which the leader answers once the
+ * nodes of all managers have done so. SIGTERM follows a moment later, so that connections which are still opening
+ * succeed. A routed task also waits until the proxies have no open request to it.
+ *
+ * The state is only in this manager's memory: another manager starts over, and an agent that has received a stop order
+ * does not undo it.
  *
  * A node whose host or engine stops waits in the same way, for all its tasks at once. So an `id` is a task's or a
  * node's.
@@ -16,7 +19,10 @@ import type { InForceQuestion } from '../../../../proto/gen/swarm/v1/InForceQues
 import type { StoreView } from '../../../store/types.js';
 import { computeMinPeriod, SEARCH_PERIODS } from '../timing.js';
 
-/** A routed task may have clients of other kinds too. */
+/**
+ * The cap on a routed task's extra wait after the answer. The task still needs some, since it may have clients that do
+ * not come through the proxy.
+ */
 const ROUTED_SLOWNESS: Millis = 2_000;
 
 export interface WithdrawalsOptions {
@@ -32,9 +38,9 @@ export interface Withdrawal {
   networkIds: string[];
   /** The tasks whose open requests must end. */
   routedIds: string[];
-  /** How long these may take. */
+  /** How long the open requests may take. */
   drain: Nanos;
-  /** Shortest and longest time to wait. */
+  /** The shortest time to wait. `timeout` is the longest. */
   linger: Millis;
   patience: Millis;
   /** Called when the stop may begin. */
@@ -68,7 +74,7 @@ export class Withdrawals {
     this.#options = options;
   }
 
-  /** Waits for the changes up to `index`. If some nodes do not confirm them, the wait ends after a time limit. */
+  /** Starts to wait until all nodes have applied the changes up to store index `index`, or until the timeout. */
   begin(withdrawals: readonly Withdrawal[], index: number): void {
     for (const alike of groupBy(withdrawals, (one) => [...one.networkIds, ...one.routedIds].join()).values()) {
       const { networkIds = [], routedIds = [], drain = 0 } = alike[0] ?? {};
@@ -85,8 +91,8 @@ export class Withdrawals {
     for (const { question } of this.#questions.values()) this.#options.ask(question);
   }
   /**
-   * Waits some more before the stop: nodes that confirm slowly are equally slow to finish opening a connection. The time
-   * that a routed task took for its requests says nothing about that.
+   * Waits a little longer before the stop: nodes that confirm slowly are equally slow to finish opening a connection.
+   * For a routed task that wait is capped, since its confirmation also includes the time for open requests.
    */
   answered(questionId: number): void {
     const { clock } = this.#options;

@@ -1,4 +1,8 @@
-/** What follows from the answer to a call of a reconciliation, or from its failure. Pure. */
+/**
+ * Decides the step that follows the result or the failure of a node call while a database's WAL archive is reconciled.
+ * A "receiver" streams the WAL to another node, which ships it to the backup target in "parts". A "chain" is one
+ * unbroken history of WAL. state.ts describes the calls. Pure.
+ */
 import { parseTime } from '../../../../lib/clock.js';
 import { cut } from '../../../../lib/cut.js';
 import { limits } from '../../../../lib/limits.js';
@@ -32,22 +36,25 @@ export function afterAnswer(state: State, answer: Answer): Step {
   }
 }
 
-/** The next shipment takes the end of an old chain along, and needless parts only take space until the next time. */
+/**
+ * Whether a failure of the call can be ignored. The next shipment also stores the end of an old chain, and obsolete
+ * parts only take up space until the next cleanup.
+ */
 export const mayFail = ({ kind }: Call): boolean => kind === 'close' || kind === 'list' || kind === 'forget';
 
-/** `call`: undefined if a decision or a write has failed. */
+/** `call` is undefined if a decision or a write has failed, rather than a call. */
 export function afterFailure({ view, volume, progress: { task } }: State, why: string, call?: Call): Step {
   if (call && mayFail(call)) return {};
   if (call?.kind === 'clear') return { progress: { failure: shortened(why) } };
-  // Without the fingerprint, nothing proves that the next task continues the chain.
+  // Without the fingerprint (a checksum of the WAL), nothing proves that the next task continues the chain.
   if (call?.kind === 'seal')
     return task ? { status: { identity: '', began_because: shortened(why) }, memory: { isSealed: true } } : {};
-  // A task that stops takes its commands with it.
+  // Commands fail when their task stops. That is not an error, so just reconcile again.
   if (task && servingTask(view, volume, task.service_name)?.id !== task.id) return { next: 0 };
   return failed(why);
 }
 
-/** A database and its receiver may take some time to start. */
+/** Polls again soon, or fails after a timeout. A database and its receiver may take some time to start. */
 export function waiting({ memory, monotonic }: State, why: string): Step {
   const { waitsSince = monotonic } = memory;
   const isPatient = monotonic - waitsSince < limits.archive_patience_ms;
@@ -60,7 +67,8 @@ const failed = (why: string): Step => ({ status: { failure: shortened(why) }, ne
 function afterShipment(state: State, { content, result }: Extract<Answer, { kind: 'ship' }>): Step {
   const { report } = state.progress;
   if (report?.receiver === 'current') {
-    // The receiver has all that the database has, so the target's WAL is of a history that the database has left.
+    // The receiver has all of the database's WAL, so the WAL in the target belongs to a history that the database has
+    // left.
     if (result.lacksArchived) return { status: newChain(state, report, 'rewound'), next: 0 };
     if (result.next < report.segment)
       return failed(
@@ -75,7 +83,8 @@ function afterListing({ volume, status, now }: State, { result }: Extract<Answer
   const { chain } = status;
   const bases = result.backups.flatMap(({ base }) => base ?? []);
   const needless = needlessParts(result.parts, bases, chain).map(({ snapshot }) => snapshot);
-  // A restore takes the last base backup. After the managers have gone back in time, that may be of a chain they forgot.
+  // A restore uses the last base backup. After the managers were restored from a backup, that base backup may belong to
+  // a chain that they no longer know.
   const last = result.backups.findLast(({ time, suspect }) => !suspect && parseTime(time) <= now);
   const { last_good_at: known, last_snapshot: snapshot, suspect } = volume.backup_status;
   const isOvertaken = last && last.base?.chain !== chain && last.snapshot !== snapshot && last.time > known && !suspect;

@@ -1,9 +1,10 @@
 /**
- * Keeps the logs of databases on their way to the targets.
+ * The leader's loop that continuously archives the write-ahead log (WAL) of databases to their backup targets. For each
+ * database it runs a "receiver", a service that streams the WAL to another node.
  *
  * - Owns: `backup_status.archive` of a volume, and the service and the secret of its receiver.
  * - Watches: volumes with an archive; their tasks; receivers; nodes.
- * - Writes: these, and the request for the first base backup of a chain.
+ * - Writes: what it owns, and the request for the first base backup of a chain (an unbroken history of WAL).
  * - Never: has a timer for a volume without an archive; stops or restarts a database.
  */
 import { hasCode, SwarmError } from '../../../../lib/errors.js';
@@ -22,7 +23,7 @@ import type { ArchiveMemory } from './state.js';
 
 const isConcerned = (volume: Volume): boolean => volume.backup_status.archive !== null || wantsArchive(volume);
 
-/** The parts of each kind of object whose change calls for a reconciliation. Most writes of the loop itself do not. */
+/** The fields of each kind of object whose change triggers a reconciliation. Most of the loop's own writes do not. */
 const ofVolume = ({ in_use, policy, generation, backup_status }: Volume) => ({
   in_use,
   policy,
@@ -40,7 +41,7 @@ type Event<Kind> = { action: 'update'; object: Kind; old: Kind } | { action: 'cr
 const changes = <Kind>(event: Event<Kind>, partOf: (object: Kind) => object): boolean =>
   event.action !== 'update' || !sameMessage(partOf(event.object), partOf(event.old));
 
-/** Its keys are ids of volumes. */
+/** The loop's keys are volume ids. */
 export class ArchiveLoop extends KeyedLoop<ReconcileOptions> {
   readonly name = 'archive';
   protected override readonly concurrency = limits.archive_reconciliations_max;

@@ -1,4 +1,7 @@
-/** Whether a database continues the chain of its volume, and how a new one begins. Pure. */
+/**
+ * Decides whether a database continues its volume's "chain", and starts a new chain if not. A chain is one unbroken
+ * history of write-ahead log (WAL) in the backup target. Pure.
+ */
 import { rfc3339 } from '../../../../lib/clock.js';
 import { randomBase36 } from '../../../../lib/id.js';
 import { archiveOf } from '../../../../model/volume/archive.js';
@@ -8,7 +11,7 @@ import type { Report } from '../driver.js';
 import { addressOf, isNew } from '../repository.js';
 import type { State } from './state.js';
 
-/** The words are for users. Whoever has `ended` a chain has recorded why. */
+/** The reasons that users see. `ended` has none, because the code that ended the chain has already recorded why. */
 const BREAKS = {
   first: '',
   ended: undefined,
@@ -19,16 +22,19 @@ const BREAKS = {
 };
 export type ChainBreak = keyof typeof BREAKS;
 
-/** Returns why the database cannot continue the chain. `own`: the repository of its base backups. */
+/**
+ * Returns why the database cannot continue the chain, or undefined if it can. `baseRepository` holds its base backups.
+ */
 export function breakOf({ volume, status, progress }: State, report: Report, own: Repository): ChainBreak | undefined {
   if (status.chain === '') return 'first';
   if (status.identity === '') return 'ended';
   if (status.generation !== volume.generation || status.identity !== report.identity) return 'data';
   const isEmptied = status.has_base && isNew(volume.backup_status, own);
   if (isEmptied || status.repository !== addressOf(archiveOf(own))) return 'target';
-  // The chain of an older version has no fingerprint yet.
+  // The segment is compared too, because a chain from an older version has no fingerprint (WAL checksum) yet.
   if (report.history === 'other' || report.segment < status.next_segment) return 'rewound';
-  // Under a heavy load, a database that never stopped may have removed the segment that would prove it.
+  // Under heavy load, a database may have removed the segment that would prove its history. That is only a gap if its
+  // task has changed.
   return report.history === 'unknown' && status.task_id !== progress.task?.id ? 'gap' : undefined;
 }
 
@@ -51,8 +57,8 @@ export function newChain({ status, now, random }: State, report: Report, cause: 
 }
 
 /**
- * Notes that the volume has another database than before, or its former one again. An image creates an empty one
- * whenever it misses its data, and the backups of that would look as good as any.
+ * Records that the volume contains a different database than before, or its former one again. An image creates an empty
+ * database whenever it finds no data, and backups of that would look as good as any.
  */
 export function replacement({ volume, status, now }: State, { facts }: Report): Partial<ArchiveStatus> {
   const [former, present] = [status.facts['system'], facts['system']];

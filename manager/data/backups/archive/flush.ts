@@ -1,4 +1,7 @@
-/** The calls about a volume's log that the leader's loop shares with restores. */
+/**
+ * Node calls that store a database's write-ahead log (WAL) in its backup target, shared by the archive loop and by
+ * restores. The WAL comes from the "receiver", a service that streams it into a spool volume.
+ */
 import { rfc3339, type Clock } from '../../../../lib/clock.js';
 import { swarmError } from '../../../../lib/errors.js';
 import { limits } from '../../../../lib/limits.js';
@@ -23,13 +26,14 @@ export interface ArchiveCaller {
   signal: AbortSignal;
 }
 
-/** Throws ARCHIVE_FAILED. */
+/** Returns the backup target with this name. Throws ARCHIVE_FAILED. */
 export function targetNamed(view: StoreView, name: string): BackupTarget {
   const target = view.backupTargets.byName(name);
   if (!target) throw swarmError('ARCHIVE_FAILED', { why: `there is no target ${name}` });
   return target;
 }
 
+/** Returns a handle for running commands in the database's task. */
 export function databaseIn({ view, callNode, clock, signal }: ArchiveCaller, volume: Volume, task: Task): Database {
   const run: Database['run'] = async (command, input) => {
     const closed = whyVolumeClosed(view, volume.name);
@@ -44,7 +48,7 @@ export function databaseIn({ view, callNode, clock, signal }: ArchiveCaller, vol
 
 type Shipment = Partial<Omit<RequestOf<'archive-ship'>, 'repository' | 'create' | 'spool'>> & { nodeId?: string };
 
-/** Stores what a node has of the WAL. */
+/** Stores the WAL in a node's spool volume in the backup target. */
 export async function ship(
   { view, callNode, signal }: ArchiveCaller,
   volume: Volume,
@@ -54,7 +58,7 @@ export async function ship(
   const { nodeId = status.node_id, ...rest } = shipment;
   const request = {
     repository: archiveOf(ownRepository(view, targetNamed(view, status.target), volume.id)),
-    // Later, one that is missing may be a folder that is not mounted.
+    // Only the first shipment may create the repository. Later, a missing repository may mean an unmounted folder.
     create: status.stored_until === '',
     spool: spoolName(volume.id, nodeId),
     chain: status.chain,
@@ -67,8 +71,8 @@ export async function ship(
 }
 
 /**
- * Stores all that the receiver has. It needs neither the database nor the receiver's task. Returns false if the volume
- * has no receiver. Throws if the receiver's node or the target is away.
+ * Stores all WAL that the receiver has. This needs neither the database nor the receiver's task. Returns false if the
+ * volume has no receiver. Throws if the receiver's node or the target is unreachable.
  */
 export async function flushArchive(flusher: ArchiveCaller, volume: Volume): Promise<boolean> {
   const { node_id: nodeId, received_position: known } = statusOf(volume);
@@ -83,7 +87,10 @@ export async function flushArchive(flusher: ArchiveCaller, volume: Volume): Prom
   return true;
 }
 
-/** Returns what the database says, if the receiver has all of its WAL. One that does not answer says nothing. */
+/**
+ * Returns the database's report if the receiver has all of its WAL. Returns undefined otherwise, or if the database
+ * does not respond.
+ */
 async function reportIfCurrent(flusher: ArchiveCaller, volume: Volume): Promise<Report | undefined> {
   const status = statusOf(volume);
   const task = servingTask(flusher.view, volume, status.service);

@@ -1,7 +1,10 @@
 /**
- * The next step of a reconciliation of a WAL archive. Pure: reconcile.ts takes the steps, and answers.ts says what
- * follows from a call. Each rule returns a step until its part of the state is as it should be. So any step may be the
- * last one.
+ * Decides the next step in the reconciliation of a database's write-ahead log (WAL) archive. A "receiver" service
+ * streams the WAL to another node, which ships it to the backup target in "parts". A "chain" is one unbroken history of
+ * WAL, and a "fingerprint" is a checksum that proves that history.
+ *
+ * Each rule returns a step until its part of the state is as desired, so the reconciliation may safely stop after any
+ * step. Pure: reconcile.ts executes the steps, and call-results.ts handles the results of calls.
  */
 import { rfc3339 } from '../../../../lib/clock.js';
 import { swarmError } from '../../../../lib/errors.js';
@@ -43,7 +46,7 @@ import type { Call, State, Step } from './state.js';
 
 type Maybe = Step | undefined;
 
-/** `ArchiveMemory.shipped`, once the target has all of a task that has ended. */
+/** The value of `ArchiveMemory.shipped` once the target has all WAL of a terminated task. */
 const ALL_SHIPPED = 'all';
 
 /** Whether the volume's WAL must be archived. */
@@ -53,7 +56,7 @@ export const wantsArchive = ({ in_use, policy: { backup } }: Volume): boolean =>
 export const archivedTask = (view: StoreView, volume: Volume): Task | undefined =>
   wantsArchive(volume) ? servingTask(view, volume, volume.policy.backup?.service ?? '') : undefined;
 
-/** Throws ARCHIVE_FAILED, and the errors with which a service is refused. */
+/** Throws ARCHIVE_FAILED, and the validation errors of creating a service. */
 export function nextStep(state: State): Step {
   const { view, volume, progress } = state;
   const { backup: policy } = volume.policy;
@@ -86,13 +89,13 @@ function follow(state: State, policy: BackupPolicy, task: Task): Step {
   );
 }
 
-/** No task serves, or its WAL is no longer wanted. */
+/** Decides the step when no database task is serving, or its WAL no longer needs archiving. */
 function idle(state: State): Step {
   const { view, volume, status, progress } = state;
   const isWanted = wantsArchive(volume);
   const followed = view.tasks.get(status.task_id);
   const hasEnded = !followed || isTerminal(followed.status.state);
-  // A database that stops sends the rest of its WAL first.
+  // A database that is stopping sends the rest of its WAL first, so keep the receiver.
   if (followed && !hasEnded && !isLost(followed, view) && !servingTask(view, volume, status.service)) return SLEEP;
   const changes = hasEnded || !isWanted ? receiverRemoval(view, volume.id) : [];
   if (changes.length > 0) return { changes };
@@ -125,7 +128,8 @@ function createPassword({ view, volume: { id }, random }: State): Step {
 }
 
 /**
- * The receiver has got more than the last reconciliation has seen. The next task must prove that it has all of that.
+ * Fingerprints the receiver's WAL after a task has terminated. The receiver may have more than the last reconciliation
+ * saw, and the next task must prove that it has all of that.
  */
 function seal(state: State): Maybe {
   const { view, volume, status, memory } = state;
@@ -137,7 +141,7 @@ function seal(state: State): Maybe {
 }
 
 function examine({ view, volume, status }: State, policy: BackupPolicy, task: Task, secret: Secret): Step {
-  // A base backup needs the WAL of all the time that it takes.
+  // A base backup needs all WAL that is written while it runs, so the replication slot must not advance then.
   const mayFree = task.id === status.task_id && admits(view, volume, 'advance of the slot');
   const [oldest = ''] = [status.next_segment, parseFingerprint(status.fingerprint)?.segment].sort();
   const password = Buffer.from(secret.spec.data).toString();
@@ -145,7 +149,10 @@ function examine({ view, volume, status }: State, policy: BackupPolicy, task: Ta
   return { call: { kind: 'examine', task, settings } };
 }
 
-/** From here on, base backups of the task are stored with this chain, and a receiver may follow it. */
+/**
+ * Records which chain the task continues or starts. From then on, its base backups are stored with this chain, and a
+ * receiver may connect to it.
+ */
 function joinChain(state: State, { target }: BackupPolicy, task: Task, report: Report): Maybe {
   const { view, volume, status, progress, memory } = state;
   if (progress.isJoined) return undefined;
@@ -167,7 +174,7 @@ function joinChain(state: State, { target }: BackupPolicy, task: Task, report: R
   );
 }
 
-/** What the database has said of its receiver does not hold for the next one. */
+/** What the database has reported about its receiver does not apply to the next receiver. */
 const withoutReceiver = (report: Report): Report => ({ ...report, receiver: 'absent' });
 
 function clearLeftNode({ view, volume, status, progress }: State): Maybe {
@@ -187,7 +194,7 @@ function placeReceiver({ view, volume, status }: State, task: Task, report: Repo
   return { status: { ...receiverLeft(status), node_id }, progress: { report: withoutReceiver(report) } };
 }
 
-/** A receiver is never updated. It is removed, and the next one starts when its volume is free. */
+/** A receiver is never updated. It is removed, and the next one starts when its spool volume is free. */
 function runReceiver(state: State, database: Task, report: Report, secret: Secret): Maybe {
   const { view, volume, status, now, random } = state;
   const facts = { volumeId: volume.id, status, database, report, secret };
@@ -220,7 +227,7 @@ function noteReceived(state: State, { receiver, recordEnd }: Report): Maybe {
   });
 }
 
-/** Takes the WAL to the target, unless nothing has changed. */
+/** Ships the WAL to the target, unless nothing has changed. */
 function ship(state: State, { position, oldest, receiver, logBytes, segmentBytes }: Report): Maybe {
   const { status, memory } = state;
   const catchUp = record(state, allStored(status));
@@ -228,7 +235,7 @@ function ship(state: State, { position, oldest, receiver, logBytes, segmentBytes
   if (isStarting && !catchUp) return undefined;
   const content = receiver === 'current' ? `${status.chain} ${status.node_id} ${position}` : '';
   if (content !== '' && content === memory.shipped) return catchUp;
-  // A receiver pauses at `logBytes`, so it must not keep that much for a part.
+  // A receiver pauses when its spool reaches `logBytes`, so a part must stay well below that size.
   const segmentsMax = Math.ceil(Math.min(limits.archive_part_bytes, logBytes / 4) / segmentBytes);
   return once(state, { kind: 'ship', content, segmentsMax });
 }
@@ -244,7 +251,7 @@ function awaitReceiver(state: State, report: Report): Maybe {
   if (report.receiver === 'current') return undefined;
   if (report.receiver === 'behind') return waiting(state, 'its WAL receiver does not keep up with the database');
   if (state.status.next_segment >= report.oldest) return waiting(state, whyAbsent(state.view, state.volume.id));
-  // The database has removed a segment that no receiver has got.
+  // The database has removed a segment that no receiver has received.
   return { status: newChain(state, report, 'gap'), memory: { waitsSince: undefined }, next: 0 };
 }
 
@@ -260,7 +267,7 @@ function tidy(state: State): Maybe {
   return listing && { ...listing, memory: { tidied: { at: monotonic, snapshot: last } } };
 }
 
-/** Restores take no lock, and may read the WAL of another volume. */
+/** Whether any restore is running. Restores take no lock, and may read the WAL of another volume. */
 const isAnyRead = (view: StoreView): boolean =>
   [...view.volumes.values()].some((volume) => !admits(view, volume, 'removal of WAL'));
 
@@ -269,7 +276,7 @@ const endOnSchedule = ({ progress, now }: State): Step => ({
   next: Math.max(limits.archive_look_ms, Math.min(progress.began - now, 0) + limits.archive_interval_ms),
 });
 
-/** The replication slot must go, or the database would keep its WAL for nobody. */
+/** Drops the replication slot. Otherwise the database would keep WAL that nobody reads. */
 function release({ view, volume, status: { service, chain } }: State): Maybe {
   if (!volume.in_use || chain === '' || !view.services.byName(service)) return undefined;
   const task = servingTask(view, volume, service);

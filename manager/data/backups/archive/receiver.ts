@@ -1,4 +1,7 @@
-/** The receiver of a volume's log: its node, its service and its password. Pure. */
+/**
+ * Defines the WAL receiver of a database: the service that streams the write-ahead log into a spool volume on another
+ * node, from where it is shipped to the backup target. Covers its node, its service and its password. Pure.
+ */
 import { createHash } from 'node:crypto';
 import { swarmError } from '../../../../lib/errors.js';
 import { ARCHIVE_LEVEL } from '../../../../model/features/table.js';
@@ -29,26 +32,29 @@ import type { StoreChange, StoreView } from '../../../store/types.js';
 import type { Archiver, ReceiverPlan, Report } from '../driver.js';
 import { first } from '../nodes.js';
 
-/** Has a digest of all that the service was made for. With another one, it is made again. */
+/** Holds a digest of all settings that the service was created with. If they change, the service is recreated. */
 const PLAN_LABEL = `${ARCHIVE_LABEL}.plan`;
 const PASSWORD_FILE = 'password';
 
 const digest = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 12);
 
-/** Returns the name of the service and of the secret. An id may be too long for one, or have other characters. */
+/**
+ * Returns the name of the receiver's service and secret. A volume id may be too long for a name, or have invalid
+ * characters, and is then shortened and hashed.
+ */
 export function receiverName(volumeId: string): string {
   const isPlain = /^[a-z\d][a-z\d_-]{0,38}[a-z\d]$/.test(volumeId);
   const readable = volumeId.replace(/[^a-z\d_]+/gi, '-').slice(0, 27);
   return `swarm-archive-${isPlain ? volumeId : `${readable}-${digest(volumeId)}`}`;
 }
 
-/** With the node in its name, the volume gets no record, and so holds the receiver on no node. */
+/** A volume whose name contains the node id gets no volume record, so the spool does not pin the receiver to a node. */
 export const spoolName = (volumeId: string, nodeId: string): string => `${receiverName(volumeId)}-${nodeId}`;
 
 /** Returns the name by which the database knows the receiver. */
 export const sessionName = ({ chain, node_id }: ArchiveStatus): string => `${chain}-${node_id}`;
 
-/** Returns the id of the volume for which the leader has made it. */
+/** Returns the id of the volume whose receiver this service or secret belongs to, if any. */
 export const ownerOf = ({ spec: { name, labels } }: Service | Secret): string | undefined => {
   const id = labels[ARCHIVE_LABEL];
   return id !== undefined && isReceiver(labels) && name === receiverName(id) ? id : undefined;
@@ -63,7 +69,7 @@ export function receiverOf(view: StoreView, volumeId: string): { service?: Servi
   };
 }
 
-/** Returns the next step of its removal: the service goes first, and then its password. */
+/** Returns the next step in removing the receiver: first the service, and then its password. */
 export function receiverRemoval(view: StoreView, volumeId: string): StoreChange[] {
   const { service, secret } = receiverOf(view, volumeId);
   if (service) return [{ action: 'remove', kind: 'service', object: service }];
@@ -76,15 +82,15 @@ export const passwordSecret = (id: string, volumeId: string, password: string): 
     spec: { name: receiverName(volumeId), labels: { [ARCHIVE_LABEL]: volumeId }, data: Buffer.from(password) },
   });
 
-/** Returns the tasks of the volume's receivers on a node, also of those that were removed. */
+/** Returns the tasks of the volume's receivers on a node, including those of removed receivers. */
 export function receiversOn(view: StoreView, volumeId: string, nodeId: string): Task[] {
   const name = receiverName(volumeId);
   return [...view.tasks.byNode(nodeId)].filter(({ service_name }) => service_name === name);
 }
 
 /**
- * Returns another node than the database's, if one can do it. The receiver stays where it is, unless that is the
- * database's node. Throws ARCHIVE_FAILED.
+ * Chooses the receiver's node: a node other than the database's, if one is eligible. The receiver stays where it is,
+ * unless that is the database's node. Throws ARCHIVE_FAILED.
  */
 export function nodeForReceiver(view: StoreView, volume: Volume, database: Task, target: BackupTarget): Node {
   const status = statusOf(volume);
@@ -99,7 +105,8 @@ export function nodeForReceiver(view: StoreView, volume: Volume, database: Task,
     (hasStore(node) || !isForManagers) &&
     (node.id === database.node_id || !areReceiversOff(node.spec.labels)) &&
     !status.left_nodes.includes(node.id);
-  // It gets all data, and the target's password. The service's own nodes and the managers are trusted with these.
+  // The receiver's node gets all data and the target's password. The service's own nodes and the managers are already
+  // trusted with these, so they are preferred.
   const rank = (node: Node): number[] =>
     [
       node.spec.availability === 'drain',
@@ -125,8 +132,8 @@ export interface ReceiverFacts {
 }
 
 /**
- * The receiver connects to one task by that task's own name. So no other copy of the data ever writes into its chain,
- * whatever answers to the name of the service.
+ * The receiver connects to one task, by that task's own name. So no other copy of the data ever writes into this WAL
+ * history, whatever the service's name resolves to.
  */
 function planOf({ status, database, report }: ReceiverFacts): Omit<ReceiverPlan, 'from'> {
   const { port, logBytes, segmentBytes } = report;
@@ -158,7 +165,7 @@ export function receiverSpec(archiver: Archiver, facts: ReceiverFacts): ServiceS
         pull_options,
         never_pull,
         command: archiver.receiver({ ...planOf(facts), from: status.next_segment }),
-        // Its volume belongs to root.
+        // The spool volume belongs to root.
         user: '0:0',
         capability_drop: ['ALL'],
         read_only: true,

@@ -1,4 +1,7 @@
-/** Reconciles a WAL archive: commits the writes of the steps, and makes their calls. It decides nothing. */
+/**
+ * Reconciles the write-ahead log (WAL) archive of one database: commits the writes of each step, and makes its node
+ * call. The decisions are in next-step.ts and call-results.ts.
+ */
 import type { Millis } from '../../../../lib/clock.js';
 import { messageOf, SwarmError, swarmError } from '../../../../lib/errors.js';
 import { archiveOf } from '../../../../model/volume/archive.js';
@@ -20,7 +23,8 @@ import type { Answer, Call, ArchiveMemory, State, Step, ArchiveProgress } from '
 export type ReconcileOptions = LoopOptions & { callNode: CallNode };
 
 /**
- * Returns when the next reconciliation is due. Throws VOLUME_CHANGED if another copy becomes the true one meanwhile.
+ * Returns when the next reconciliation is due. Throws VOLUME_CHANGED if another copy of the volume becomes the
+ * authoritative one meanwhile.
  */
 export const reconcileArchive: typeof takeSteps = (options, volume, memory, signal) =>
   withPool(options, `archive ${volume.id}`, (pooled) => takeSteps(pooled, volume, memory, signal));

@@ -1,6 +1,9 @@
 /**
- * The state of one reconciliation of a WAL archive, and the steps that change it. next-step.ts and answers.ts decide on
- * these.
+ * The state of one reconciliation of a database's write-ahead log (WAL) archive, and the steps that change it.
+ * next-step.ts and call-results.ts decide on this state.
+ *
+ * A "receiver" service streams the WAL to another node, which ships it to the backup target in "parts". A "chain" is
+ * one unbroken history of WAL, and a "fingerprint" is a checksum that proves that history.
  */
 import type { Millis } from '../../../../lib/clock.js';
 import type { Random } from '../../../../lib/random.js';
@@ -11,37 +14,38 @@ import type { ArchiveStatus, Task, Volume } from '../../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../../store/types.js';
 import type { Report, ReplicationSettings } from '../driver.js';
 
-/** What a leader remembers between reconciliations. Without it, work is only repeated. */
+/** What a leader remembers between reconciliations. Losing it only repeats work. */
 export interface ArchiveMemory {
-  /** What the last shipment has stored. */
+  /** Identifies what the last shipment has stored. */
   shipped?: string;
-  /** The status has the fingerprint of all that the receiver has got from the task that has ended. */
+  /** Whether the status has the fingerprint of all WAL that the receiver got from the terminated task. */
   isSealed?: boolean;
-  /** Since when the database or its receiver has not been ready. Monotonic, as is the next one. */
+  /** Since when the database or its receiver has not been ready, in monotonic time. */
   waitsSince?: Millis | undefined;
+  /** When obsolete parts were last looked for (in monotonic time), and the latest backup at that time. */
   tidied?: { at: Millis; snapshot: string };
 }
 
 /** What this reconciliation has found out so far. */
 export interface ArchiveProgress {
   began: Millis;
-  /** The task whose WAL is archived. Undefined: none serves, or the volume no longer wants that. */
+  /** The task whose WAL is archived. Undefined if no task is serving, or the volume no longer needs an archive. */
   task: Task | undefined;
   report?: Report;
-  /** The chain has been chosen for that report. */
+  /** Whether the chain has been chosen for `report`. */
   isJoined?: boolean;
   /** Parts that no base backup needs. */
   needless?: string[];
-  /** Of a call that the rest of the reconciliation does not depend on. */
+  /** The error of a failed call that the rest of the reconciliation does not depend on. */
   failure?: string;
-  /** The calls that have ended, well or not. None is made twice. */
+  /** The calls that have been made, successfully or not. No call is made twice. */
   called: readonly Call[];
 }
 
 export interface State {
   view: StoreView;
   volume: Volume;
-  /** That of the volume, or a blank one. */
+  /** The volume's archive status, or an empty one. */
   status: ArchiveStatus;
   progress: ArchiveProgress;
   memory: ArchiveMemory;
@@ -51,12 +55,12 @@ export interface State {
 }
 
 interface Calls {
-  /** Fingerprints what the receiver has got from a task that has ended. */
+  /** Fingerprints the WAL that the receiver got from a terminated task. */
   seal: { call: object; result: ResultOf<'archive-fingerprint'> };
   examine: { call: { task: Task; settings: ReplicationSettings }; result: Report | { awaits: string } };
   /** Stores the end of a chain in its own target, before another chain begins. */
   close: { call: object; result: unknown };
-  /** `content`: for `ArchiveMemory.shipped`. */
+  /** Ships the receiver's WAL to the target. `content` is the new value of `ArchiveMemory.shipped`. */
   ship: { call: { content: string; segmentsMax?: number }; result: ResultOf<'archive-ship'> };
   /** Stores what an earlier receiver has left on a node, and removes its volume. */
   clear: { call: { nodeId: string }; result: unknown };
@@ -71,9 +75,9 @@ export type Answer = {
   [Kind in keyof Calls]: { kind: Kind; result: Calls[Kind]['result'] } & Calls[Kind]['call'];
 }[keyof Calls];
 
-/** The writes are one transaction, and come first. */
+/** One step of a reconciliation. Its writes form one transaction, which is committed before `call` is made. */
 export interface Step {
-  /** Null removes it. */
+  /** Changes to the archive status. Null removes the status. */
   status?: Partial<ArchiveStatus> | null;
   changes?: StoreChange[];
   progress?: Partial<ArchiveProgress>;

@@ -1,9 +1,12 @@
-/** What runs in the containers of PostgreSQL's image. The scripts need only a POSIX shell, and the tools of busybox. */
+/**
+ * Shell scripts for backups that run in containers of PostgreSQL's image. They need only a POSIX shell and the tools of
+ * busybox.
+ */
 import { limits } from '../../../../lib/limits.js';
 import { OPEN_SUFFIX, SPOOL } from '../../../../model/volume/archive.js';
 import { RECEIVER } from '../../../../model/volume/methods/postgres.js';
 
-/** The exit code of a script whose database does not take connections yet. */
+/** The exit code of a script whose database does not accept connections yet. */
 export const NOT_YET = 75;
 
 export const shell = (script: string, ...args: (string | number)[]): string[] => [
@@ -14,7 +17,7 @@ export const shell = (script: string, ...args: (string | number)[]): string[] =>
   ...args.map(String),
 ];
 
-/** With it, an interrupted script ends after its present command. See agent/exec/interrupt.ts. */
+/** Makes an interrupted script exit after its current command. See agent/exec/interrupt.ts. */
 export const INTERRUPTIBLE = `trap 'exit 1' TERM`;
 
 /** Connects as the superuser of the official image, to the server that runs in PGDATA. */
@@ -35,7 +38,11 @@ unset PGHOSTADDR PGSERVICE PGOPTIONS
 export PGUSER PGPASSWORD PGPORT PGHOST PGDATABASE=postgres PGCONNECT_TIMEOUT=10 PGAPPNAME=swarm PGCLIENTENCODING=UTF8
 `;
 
-/** The statements come as input, so that no list of processes shows them. Nor does the server's log. */
+/**
+ * The preamble of the scripts that run SQL. The statements arrive on stdin, so that no process list shows them, and
+ * statement logging is turned off. It defines `rewrite`, which replaces pg_hba.conf, and `finish`, which runs the
+ * statements.
+ */
 const SESSION = `${INTERRUPTIBLE}
 statements=$(cat)
 ${CONNECT}
@@ -66,6 +73,7 @@ const reject = (role: string): string => `host all ${role} all reject`;
 
 export const QUERY = `${SESSION}finish`;
 
+/** Returns a script that lets the role replicate (and nothing else) in pg_hba.conf, and then runs the statements. */
 export const admitting = (role: string): string => `${SESSION}
 edited=false
 if ! grep -Eq '^host[a-z]*[[:space:]]+replication[[:space:]]+${role}[[:space:]]' "$hba"; then
@@ -76,13 +84,15 @@ fi
 set -- $(df -Pk "\${PGDATA:-/}" | tail -n 1)
 finish --set edited=$edited --set free_kb="\${4:-0}"`;
 
+/** Returns a script that removes the role's rules from pg_hba.conf, and then runs the statements. */
 export const dismissing = (role: string): string => `${SESSION}
 if rules=$(grep -vxF -e '${admit(role)}' -e '${reject(role)}' "$hba"); then rewrite "$rules"; fi
 finish`;
 
 /**
- * With the log of its own time, it can be restored even without the archive. If pg_hba.conf does not let the superuser
- * replicate, it takes the receiver's role, whose password is its input. An older node gives it no input.
+ * Prints a base backup. It includes the WAL written while it runs, so it can be restored even without the archive. If
+ * pg_hba.conf does not let the superuser replicate, the script uses the WAL receiver's role, whose password it reads
+ * from stdin. An older node provides no stdin.
  */
 export const BASE_BACKUP = `password=$(cat)
 ${CONNECT}
@@ -91,8 +101,9 @@ ${CONNECT}
 exec pg_basebackup --no-password --pgdata - --format tar --wal-method fetch --checkpoint fast --label swarm`;
 
 /**
- * Streams the log for ever, and pauses while too much of it waits for the target. It uses no slot itself: the leader
- * advances that when the target has a segment, so the loss of a receiver loses nothing.
+ * The WAL receiver. Streams the WAL forever, and pauses while too much of it waits to be shipped to the backup target.
+ * It uses no replication slot itself: the leader advances the slot when the target has a segment, so losing a receiver
+ * loses no WAL.
  */
 export const RECEIVE = `
 name=$1 host=$2 port=$3 folder=$4 from=$5 segment_bytes=$6 limit_kb=$7

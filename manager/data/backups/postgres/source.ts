@@ -1,4 +1,4 @@
-/** The method `postgres` on the leader: the side that writes. */
+/** The leader's driver for the backup method `postgres`: base backups and archiving of the write-ahead log (WAL). */
 import { swarmError, type SwarmError } from '../../../../lib/errors.js';
 import { limits } from '../../../../lib/limits.js';
 import { isLibc } from '../../../../model/image/libc.js';
@@ -11,7 +11,7 @@ import { examination, preparation, REMOVAL, type Examined } from './statements.j
 
 const failed = (why: string): SwarmError => swarmError('ARCHIVE_FAILED', { why });
 
-/** How an engine says that it cannot run a program. */
+/** The exit codes with which an engine reports that it cannot run a program. */
 const NO_PROGRAM = [126, 127];
 
 function failure({ code, output }: { code: number; output: string }): SwarmError {
@@ -78,7 +78,10 @@ function reportOf({ task, volume, fingerprint: known }: Database, found: Examine
   };
 }
 
-/** PostgreSQL flushes its WAL up to the end of a record, or of a page. */
+/**
+ * PostgreSQL flushes its WAL up to the end of a record or of a page. So a position at a page boundary may be within a
+ * record.
+ */
 const PAGE_BYTES_MIN = 1024n;
 
 function historyOf({ segment, matches }: Examined, fingerprint: string): Report['history'] {

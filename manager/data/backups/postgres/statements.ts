@@ -1,4 +1,7 @@
-/** The input of psql for the scripts of scripts.ts. Each statement changes only what is not yet as it should be. Pure. */
+/**
+ * Builds the psql input for the scripts in scripts.ts, which set up and examine the archiving of the write-ahead log
+ * (WAL). The "receiver" is the service that streams the WAL. All statements are idempotent. Pure.
+ */
 import { createHash, createHmac, pbkdf2Sync } from 'node:crypto';
 import { limits } from '../../../../lib/limits.js';
 import { PRINT_LIBC } from '../../../../model/image/libc.js';
@@ -13,7 +16,7 @@ const SLOT = `pg_replication_slots WHERE slot_name = '${RECEIVER}'`;
 const LIMIT = `pg_settings WHERE name = 'max_slot_wal_keep_size'`;
 const SEGMENT_BYTES = `pg_size_bytes(current_setting('wal_segment_size'))`;
 
-/** Returns the password as PostgreSQL stores it (RFC 5803). It is always the same, so that it can be compared. */
+/** Returns the password as PostgreSQL stores it (RFC 5803). The result is deterministic, so that it can be compared. */
 export function verifierOf(password: string): string {
   const rounds = 4096;
   const salt = createHash('sha256').update(`salt ${password}`).digest().subarray(0, 16);
@@ -23,7 +26,10 @@ export function verifierOf(password: string): string {
   return `SCRAM-SHA-256$${rounds}:${salt.toString('base64')}$${stored}:${key('Server Key').toString('base64')}`;
 }
 
-/** Also limits all slots, so it must come before the role's slot. */
+/**
+ * Returns SQL that creates a replication role. It also limits the WAL that any slot may retain, so it must run before
+ * the role's slot is created.
+ */
 export function replicationRole(name: string, { password, logBytes }: Omit<ReplicationSettings, 'keepFrom'>): string {
   const role = `pg_authid WHERE rolname = '${name}'`;
   const verifier = literal(verifierOf(password));
@@ -53,47 +59,56 @@ ${/^[\dA-F]{24}$/.test(keepFrom) ? advance(keepFrom) : ''}
 \\o`;
 }
 
-/** The name of a segment has its timeline, the upper half of its position, and its number within that. */
+/**
+ * Returns SQL that advances the slot to the start of a segment. A segment's name consists of its timeline, the upper
+ * half of its position, and its number within that half.
+ */
 function advance(segment: string): string {
   const start = `('${segment.slice(8, 16)}/' || to_hex(${parseInt(segment.slice(16), 16)} * ${SEGMENT_BYTES}))::pg_lsn`;
   return `SELECT pg_replication_slot_advance(slot_name, ${start}) FROM ${SLOT} AND restart_lsn < ${start};`;
 }
 
-/** What `examination` prints. */
+/** The JSON that the SQL of `buildExaminationSql` prints. */
 export interface Examined {
   version: number;
   system: string;
   folder: string;
-  /** Only a warning depends on it, so the answer may lack it. */
+  /** Optional, since only a warning depends on it. */
   libc?: string;
   port: number;
   position: string;
   segment: string;
-  /** The offset of `position` in that segment. */
+  /** The offset of `position` in `segment`. */
   end: number;
-  /** Of the WAL up to there, and whether it has the known fingerprint. Null: there is no such file. */
+  /**
+   * The checksum of the WAL up to `end`, and whether the WAL matches the known fingerprint. Null if the file is
+   * missing.
+   */
   digest: string | null;
   matches: boolean | null;
-  /** Without its timeline. */
+  /** The name of the oldest segment, without its timeline. */
   oldest: string;
-  /** Null: the receiver is not connected. */
+  /** Whether the receiver has all WAL up to `position`, or null if it is not connected. */
   current: boolean | null;
   limit_mb: number;
   segment_bytes: number;
 }
 
-/** Newer versions take the end of a segment for a part of the next one, which no receiver has yet. 13 cannot subtract. */
+/**
+ * The position of the last written byte. Newer versions count the end of a segment as part of the next one, which no
+ * receiver has yet. PostgreSQL 13 cannot subtract a number from a position, hence the conversion.
+ */
 const LAST_BYTE = `(SELECT to_hex(at >> 32) || '/' || to_hex(at & 4294967295) FROM (SELECT (:'position'::pg_lsn - '0/1'::pg_lsn)::bigint AS at) AS last)::pg_lsn`;
 
 /** Sets the variables `position`, `segment` and `end`. */
 export const READ_WAL_END = `SELECT pg_current_wal_flush_lsn() AS position \\gset
 SELECT pg_walfile_name(${LAST_BYTE}) AS segment, (:'position'::pg_lsn - '0/1'::pg_lsn)::bigint % ${SEGMENT_BYTES} + 1 AS end \\gset`;
 
-/** Its arguments are SQL. */
+/** Returns an SQL expression for the SHA-256 of a part of a WAL segment. The arguments are SQL expressions. */
 export const digestOf = (segment: string, start: string | number, length: string | number): string =>
   `encode(sha256(pg_read_binary_file('pg_wal/' || ${segment}, ${start}, ${length}, true)), 'hex')`;
 
-/** Gives the receiver some seconds to get all that is written now. */
+/** Returns SQL that prints an `ArchiveExamination`. It first gives the receiver a few seconds to catch up. */
 export function examination(receiver: string, known: Fingerprint | undefined): string {
   const session = `pg_stat_replication WHERE usename = '${RECEIVER}' AND application_name = ${literal(receiver)}`;
   const isCurrent = `(SELECT bool_or(coalesce(flush_lsn >= :'position', false)) FROM ${session})`;
@@ -128,7 +143,7 @@ SELECT json_build_object(
   'segment_bytes', ${SEGMENT_BYTES});`;
 }
 
-/** The limit stays, since it may be the user's own. */
+/** Drops the slot and the role. `max_slot_wal_keep_size` is left alone, since the user may have set it. */
 export const REMOVAL = `
 SELECT pg_drop_replication_slot(slot_name) FROM ${SLOT};
 DROP ROLE IF EXISTS ${RECEIVER};

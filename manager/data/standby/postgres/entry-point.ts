@@ -1,12 +1,13 @@
-/** Whether a standby must start through the entry point of its image. Pure. */
+/** Decides whether a PostgreSQL standby must start through the entry point of its image. Pure. */
 import { posix } from 'node:path';
 import { isWithin } from '../../../../model/volume/shadows.js';
 import { listSettingsPaths } from '../../../../model/volume/standby-requirements.js';
 import type { ContainerSpec } from '../../../../proto/types.js';
 
 /**
- * The entry point may write a file of settings that the command names and no mount supplies, as Immich's does. Other
- * standbys skip the entry point, which may need the primary's secrets, or may ignore its arguments.
+ * True if the command names a configuration file that no mount supplies, so that the entry point must be writing it, as
+ * Immich's does. Other standbys skip the entry point, which may need the primary's secrets, or may ignore its
+ * arguments.
  */
 export function needsEntryPoint({ args, mounts, project_mounts, configs }: ContainerSpec): boolean {
   const supplied = [

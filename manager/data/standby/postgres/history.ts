@@ -1,4 +1,7 @@
-/** Tells whether a primary still has the WAL that an earlier examination has seen. Pure. */
+/**
+ * Checks whether a PostgreSQL primary still has the write-ahead log (WAL) that an earlier examination has seen, that
+ * is, has not gone back in time. Pure.
+ */
 import {
   fingerprintText,
   isPosition,
@@ -7,13 +10,16 @@ import {
   type Fingerprint,
 } from '../../../../model/volume/wal.js';
 
-/** The name of the segment has the timeline. The digest covers less WAL than the archive's does: see statements.ts. */
+/**
+ * A point in a server's WAL, with a checksum of the bytes before it. The segment's name includes the timeline. The
+ * checksum covers less WAL than the archive's does (see statements.ts).
+ */
 export interface History extends Fingerprint {
   system: string;
   position: string;
 }
 
-/** Undefined: the text is no history. */
+/** Returns undefined if the text is malformed. */
 export function parseHistory(text: string): History | undefined {
   const [, system, position = '', rest = ''] = /^(-?\d{1,20}) (\S+) (\S+)$/.exec(text) ?? [];
   const fingerprint = parseFingerprint(rest);
@@ -28,7 +34,10 @@ export function historyText(history: History): string {
 
 const timelineOf = ({ segment }: History): string => segment.slice(0, 8);
 
-/** `matches`: whether the server has the bytes of `known`, or null if it has recycled their segment. */
+/**
+ * Whether `current` continues `known`. `matches` says whether the server has the bytes of `known`, and is null if it
+ * has recycled their segment.
+ */
 export const continues = (present: History, known: History, matches: boolean | null): boolean =>
   present.system === known.system &&
   timelineOf(present) === timelineOf(known) &&

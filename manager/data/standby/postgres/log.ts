@@ -1,4 +1,7 @@
-/** Of the server, and of pg_basebackup. A process that is `terminating` only follows the one with the cause. */
+/**
+ * Matches errors of the server and of pg_basebackup. "terminating" messages are skipped, since they only follow the
+ * real cause.
+ */
 const ERROR = /\b(?:FATAL|PANIC|error): +(?!terminating)(.+)/;
 
 /** Returns the last two errors in the log of a standby, or "". */

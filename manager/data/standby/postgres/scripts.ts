@@ -1,16 +1,24 @@
-/** What runs in the containers of a standby and its primary. The scripts need only a POSIX shell, and the tools of busybox. */
+/**
+ * Shell scripts that run in the containers of a PostgreSQL standby and its primary. They need only a POSIX shell and
+ * the tools of busybox. A "clone" is the standby's copy of the data, and has a random name. The "rule" is the primary's
+ * `synchronous_standby_names`, which makes commits wait for one clone.
+ */
 import { limits } from '../../../../lib/limits.js';
 import { REFUSED } from '../../../../model/volume/calls/standby.js';
 import { CLEAR_RECOVERY } from '../../../../model/volume/methods/postgres.js';
 import { STANDBY_ROLE } from '../../../../model/volume/standby.js';
 import { INTERRUPTIBLE, QUERY } from '../../backups/postgres/scripts.js';
 
-/** In PGDATA, followed by the standby's id. It has the clone's name, and is written last. */
+/**
+ * The prefix of a file in PGDATA, followed by the standby's id. The file holds the clone's name. It is written last, so
+ * it also marks the clone as complete.
+ */
 const CLONE_FILE = 'swarm_clone.';
 
 /**
- * Clones the primary if necessary, and follows it. After a promotion it leaves the data alone, which is about to get
- * another owner. Without `hot_standby`, it also replays the WAL of a primary with higher limits than its own.
+ * The standby's main command. Clones the primary if necessary, and then streams its WAL. After a promotion it only
+ * sleeps, since the data is about to be handed to the new primary's task. `hot_standby` is off so that it can also
+ * replay the WAL of a primary with higher limits than its own.
  */
 export const FOLLOW = `
 set -e
@@ -46,7 +54,10 @@ signal=INT
 signal=TERM
 run sleep 2147483647`;
 
-/** Detaches the clone $2 of the standby $1, lets it replay all of its WAL, and shuts it down as a primary. */
+/**
+ * Promotes the standby with the id $1, if its clone has the name $2: lets it replay all of its WAL, and shuts it down
+ * as a primary.
+ */
 export const PROMOTE = `${INTERRUPTIBLE}
 [ "$(cat "$PGDATA/${CLONE_FILE}$1" 2>/dev/null)" = "$2" ] || exit ${REFUSED}
 cd "$PGDATA" || exit 1
@@ -61,7 +72,13 @@ while [ -e postmaster.pid ]; do
 done
 rm -f promote`;
 
-/** These need no connection, since commits that wait for a lost standby may have taken all. */
+/**
+ * Shell functions that need no database connection, since commits that wait for a lost standby may have used up all
+ * connections:
+ * - `titled` prints the ids of the server's processes whose title contains its argument.
+ * - `has_standby` succeeds if the standby is connected.
+ * - `rule` prints our value of `synchronous_standby_names`, if it is set.
+ */
 const OFFLINE = `${INTERRUPTIBLE}
 settings=$PGDATA/postgresql.auto.conf
 titled() { grep -ls "^postgres: .*$1" /proc/[0-9]*/cmdline | cut -d / -f 3; }
@@ -69,12 +86,15 @@ has_standby() { [ -n "$(titled 'walsender ${STANDBY_ROLE} ')" ]; }
 rule() { sed -n "s/^synchronous_standby_names = '\\(.*${STANDBY_ROLE}_.*\\)'$/\\1/p" "$settings"; }
 `;
 
-/** Prints the port and the rule of a primary that runs without its standby. Otherwise it fails. */
+/** Prints the port and the rule of a primary that runs without its standby. Fails in any other case. */
 export const EXAMINE_OFFLINE = `${OFFLINE}
 grep -q '^ready' "$PGDATA/postmaster.pid" && ! has_standby &&
   { sed -n 4p "$PGDATA/postmaster.pid"; rule; } | tr '\\n' '|'`;
 
-/** Removes the rule with the token $1. It looks again just before the rename, since the disk may have taken long. */
+/**
+ * Removes the rule with the token $1. It checks the token again just before the rename, since the sync may have taken
+ * long.
+ */
 export const RELEASE_OFFLINE = `${OFFLINE}
 set -e
 draft=$settings.$$
@@ -89,9 +109,10 @@ const DISCONNECT = `SELECT pg_terminate_backend(pid) FROM pg_stat_activity
   WHERE backend_type = 'client backend' AND application_name <> 'swarm'`;
 
 /**
- * Runs a query, and feeds a watchdog in the primary's container, which needs no swarmd. A primary that hears neither the
- * leader nor its standby may have been replaced, and its clients would wait for their commits for ever. So the watchdog
- * closes their connections. It does not stop the server, which no manager might be there to start again.
+ * Runs a query, and feeds a watchdog in the primary's container, which works without swarmd. A primary that hears from
+ * neither the leader nor its standby may have been replaced, and its clients would wait for their commits forever. So
+ * the watchdog closes their connections. It does not stop the server, since no manager might be there to start it
+ * again.
  */
 export const GUARDED_QUERY = `${QUERY} || exit
 ${OFFLINE}

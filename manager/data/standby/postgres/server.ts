@@ -1,4 +1,8 @@
-/** All that a standby needs to know of PostgreSQL. The functions throw STANDBY_FAILED. */
+/**
+ * The PostgreSQL-specific operations for a synchronous standby. A "clone" is the standby's copy of the data, and the
+ * "rule" is the primary's `synchronous_standby_names`, which makes commits wait for one clone. The functions throw
+ * STANDBY_FAILED.
+ */
 import { swarmError, type SwarmError } from '../../../../lib/errors.js';
 import { limits } from '../../../../lib/limits.js';
 import { STANDBY_ROLE } from '../../../../model/volume/standby.js';
@@ -17,18 +21,22 @@ export type Exec = Database['run'];
 
 export interface Examination extends PrimaryReport {
   port: number;
-  /** The folder of its data, and the mount point that has it. Undefined: it had no free connection. */
+  /**
+   * The primary's data folder, and the mount point that contains it. Undefined if the primary had no free connection.
+   */
   data?: { folder: string; mount: string };
   lagBytes: number;
-  /** The primary has removed WAL that the standby needs. */
+  /** Whether the primary has removed WAL that the standby needs. */
   hasGap: boolean;
   /** Why no standby could have all confirmed commits, or "". */
   obstacle: string;
-  /** An opaque proof of the primary's history up to now, for a later examination. "": unknown. */
+  /** An opaque proof of the primary's WAL history up to now, for a later examination, or "" if unknown. */
   history: string;
-  /** The primary lacks the known history, or its standby is ahead. There is no `replica` then. */
+  /** Whether the primary lacks the known history, or its standby is ahead. `replica` is then undefined. */
   hasDiverged: boolean;
-  /** About what a clone needs on disk. 0: not measured, since a standby streams or the primary has a rule. */
+  /**
+   * Roughly how much disk space a clone needs. 0 if not measured, because a standby streams or the primary has a rule.
+   */
   dataBytes: number;
   /** The first few logical replication slots that outlast their session. A standby has none of them. */
   logicalSlots: string[];
@@ -44,12 +52,12 @@ function outputOf({ code, output }: Awaited<ReturnType<Exec>>): string {
   return output.trim();
 }
 
-/** Gives the standby its role, its slot and its lines in pg_hba.conf. */
+/** Creates the standby's role, its replication slot and its lines in pg_hba.conf. */
 export async function admitStandby(exec: Exec, id: string, password: string): Promise<void> {
   await query(exec, admitting(STANDBY_ROLE), sql.admission(id, password));
 }
 
-/** `known`: the `history` of an earlier examination of this primary. */
+/** `knownHistory` is the `history` of an earlier examination of this primary. */
 export async function examine(exec: Exec, id: string, known = ''): Promise<Examination> {
   const earlier = parseHistory(known);
   const answer = await exec(shell(GUARDED_QUERY), sql.READ_COMMIT_MODE + sql.examination(id, earlier));
@@ -128,11 +136,13 @@ function parsed(output: string): sql.Examined {
   }
 }
 
+/** Makes commits wait for the rule's clone. Returns the WAL position from which on they do. */
 export async function requireStandby(exec: Exec, rule: SyncRule): Promise<Answer> {
   const position = await query(exec, QUERY, sql.requirement(rule));
   return isPosition(position) ? { barrier: offsetOf(position) } : 'refused';
 }
 
+/** Removes the rule, so that commits no longer wait for a standby. */
 export async function releaseStandby(exec: Exec, rule: SyncRule): Promise<Answer> {
   const { code } = await exec(shell(QUERY), sql.release(rule));
   if (code !== 0) outputOf(await exec(shell(RELEASE_OFFLINE, rule.token), ''));
@@ -146,7 +156,10 @@ export async function dismissStandby(exec: Exec): Promise<void> {
 
 export const promotionCommand = (id: string, clone: string): string[] => shell(PROMOTE, id, clone);
 
-/** Returns what the standby's container has in the place of the primary's. It creates no database, so it needs no login. */
+/**
+ * Returns the command, arguments and environment that the standby's container has instead of the primary's. The standby
+ * creates no database, so it gets none of the `POSTGRES_` credentials.
+ */
 export function standbyProgram(
   primary: ContainerSpec,
   { id, host, port, passwordFile }: { id: string; host: string; port: number; passwordFile: string },

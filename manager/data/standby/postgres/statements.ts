@@ -1,4 +1,8 @@
-/** The input of psql on the primary. Each statement changes only what is not yet as it should be. Pure. */
+/**
+ * Builds the psql input that manages a synchronous standby on its PostgreSQL primary. The "rule" is our value of
+ * `synchronous_standby_names`, which makes commits wait for one "clone" (the standby's copy of the data). All
+ * statements are idempotent. Pure.
+ */
 import { limits } from '../../../../lib/limits.js';
 import { STANDBY_ROLE as ROLE } from '../../../../model/volume/standby.js';
 import { FINGERPRINT_BYTES_MAX, type Fingerprint } from '../../../../model/volume/wal.js';
@@ -7,12 +11,12 @@ import type { SyncRule } from '../pair.js';
 
 const SETTING = 'synchronous_standby_names';
 const SLOTS = `pg_replication_slots WHERE starts_with(slot_name, '${ROLE}_')`;
-/** What the next start would use. The running server may not have read it yet. */
+/** The value that the next start would use. The running server may not have read it yet. */
 const STORED = `coalesce((SELECT setting FROM pg_file_settings WHERE name = '${SETTING}' ORDER BY seqno DESC LIMIT 1), '')`;
-/** Makes a comparison and its change one step. */
+/** Makes comparing and changing the setting atomic. */
 const LOCK = `SELECT pg_advisory_lock(hashtext('${ROLE}'));`;
 
-/** No standby ever has the second name. It stores the token in the same write as the rule. */
+/** No standby ever has the second name in the list. It only stores the token in the same write as the rule. */
 const settingOf = ({ clone, token }: SyncRule): string => literal(`"${clone}", ${ROLE}_${token}`);
 
 export function parseRule(setting: string): SyncRule | undefined {
@@ -20,7 +24,7 @@ export function parseRule(setting: string): SyncRule | undefined {
   return clone && token ? { clone, token } : undefined;
 }
 
-/** Admits the standby, and keeps the WAL for it. */
+/** Returns SQL that creates the standby's role, and a replication slot that keeps the WAL for it. */
 export function admission(id: string, password: string): string {
   const slot = literal(`${ROLE}_${id}`);
   return `
@@ -31,7 +35,7 @@ SELECT pg_create_physical_replication_slot(${slot}, true) WHERE NOT EXISTS (SELE
 \\o`;
 }
 
-/** What `examination` prints. */
+/** The values that the SQL of `buildExaminationSql` prints. */
 export interface Examined {
   setting: string;
   weak_mode: string;
@@ -43,30 +47,39 @@ export interface Examined {
   /** The segment with `position`, and the offset in that segment. */
   segment: string;
   end: number;
-  /** Of the WAL before `position`, and whether the WAL has the known fingerprint. Null: there is no such file. */
+  /**
+   * The checksum of the WAL before `position`, and whether the WAL matches the known fingerprint. Null if the file is
+   * missing.
+   */
   digest: string | null;
   matches: boolean | null;
   is_slot_lost: boolean;
   clone: string | null;
   flushed: string | null;
-  /** The standby has WAL that the primary has not written. */
+  /** Whether the standby has WAL that the primary has not written. */
   is_ahead: boolean;
   data_bytes: number;
   logical_slots: string[];
 }
 
-/** The innermost mount point above the data. The task's specification does not know a VOLUME of the image. */
+/** The innermost mount point above the data folder. The task's specification would not show a VOLUME of the image. */
 const MOUNT = `(SELECT max(point COLLATE "C")
   FROM regexp_split_to_table(pg_read_file('/proc/self/mounts'), chr(10)) AS line, split_part(line, ' ', 2) AS point
   WHERE starts_with(current_setting('data_directory') || '/', rtrim(point, '/') || '/'))`;
 
-/** A switch fills the rest of a segment with zeros, which prove nothing. Segments end at whole MiB. */
+/**
+ * Returns an SQL expression for the checksum of the WAL before `end`. A segment switch fills the rest of a segment with
+ * zeros, which prove nothing, so more bytes are hashed at what may be a segment's end (a whole MiB).
+ */
 function digestBefore(segment: string, end: string | number): string {
   const length = `least(${end}, CASE ${end} % ${2 ** 20} WHEN 0 THEN ${FINGERPRINT_BYTES_MAX} ELSE ${limits.standby_fingerprint_bytes} END)`;
   return digestOf(segment, `${end} - ${length}`, length);
 }
 
-/** Visits every file, so it is skipped while a clone streams, and while commits wait for a lost standby. */
+/**
+ * The size of the database. This visits every file, so it is skipped while a clone streams, and while commits wait for
+ * a lost standby.
+ */
 const DATA_BYTES = `CASE WHEN current_setting('${SETTING}') <> '' OR EXISTS (SELECT FROM pg_stat_replication WHERE usename = '${ROLE}') THEN 0
   ELSE (SELECT sum(pg_database_size(oid)) FROM pg_database) + pg_size_bytes(current_setting('min_wal_size')) END`;
 
@@ -76,9 +89,10 @@ const LOGICAL_SLOTS = `ARRAY(SELECT slot_name FROM (
 ) AS slots WHERE printed <= ${limits.standby_slot_names_bytes_max} ORDER BY slot_name)`;
 
 /**
- * Sets the variables `sender`, the process that serves the standby, and `reached`, the standby's furthest position.
- * A server that has just started gives its standby the time to connect. A standby that cannot replay the WAL still
- * acknowledges some, hangs up and connects again. So a new connection counts only if it outlasts a wait.
+ * Returns SQL that sets the variables `sender` (the process that serves the standby) and `reached` (the standby's
+ * furthest position). A server that has just started gives its standby time to connect. A standby that cannot replay
+ * the WAL still acknowledges some, disconnects and connects again. So a new connection counts only if it outlasts a
+ * wait.
  */
 function readSender(id: string): string {
   const session = `pg_stat_replication WHERE usename = '${ROLE}' AND starts_with(application_name, ${literal(`${id}_`)}) AND flush_lsn IS NOT NULL`;
@@ -106,14 +120,17 @@ const expressions = (id: string, known: Fingerprint | undefined): Record<keyof E
   is_slot_lost: `EXISTS (SELECT FROM ${SLOTS} AND slot_name = ${literal(`${ROLE}_${id}`)} AND wal_status = 'lost')`,
   clone: 'application_name',
   flushed: 'flush_lsn',
-  // The primary's position is read after the standby's. It is the insert position, since the replay of a switch jumps
-  // to the end of a segment that the primary may still be flushing.
+  // The primary's position is read after the standby's. It is the insert position, since the replay of a segment switch
+  // jumps to the end of a segment that the primary may still be flushing.
   is_ahead: ":'reached' > pg_current_wal_insert_lsn()",
   data_bytes: DATA_BYTES,
   logical_slots: LOGICAL_SLOTS,
 });
 
-/** The order in which `examination` prints the values. With their names, they would exceed `backup_detail_bytes_max`. */
+/**
+ * The order in which the examination prints its values. With their names, the output would exceed
+ * `backup_detail_bytes_max`.
+ */
 export const EXAMINED_FIELDS = Object.keys(expressions('', undefined)) as (keyof Examined)[];
 
 export const examination = (id: string, known: Fingerprint | undefined): string => `
@@ -122,7 +139,10 @@ ${READ_WAL_END}
 SELECT json_build_array(${Object.values(expressions(id, known)).join(',\n')})
 FROM (SELECT) AS one LEFT JOIN pg_stat_replication ON pid = :sender;`;
 
-/** Reads a value with which commits do not wait for the standby's disk, or "". The session has overridden its own. */
+/**
+ * Sets `weak_mode` to a value of `synchronous_commit` with which commits do not wait for the standby's disk, or to "".
+ * It reconnects first, since the script's session has overridden that setting.
+ */
 export const READ_COMMIT_MODE = `
 \\connect -reuse-previous=on "options='-c search_path=pg_catalog'"
 SELECT coalesce(min(mode), '') AS weak_mode FROM (
@@ -131,8 +151,9 @@ SELECT coalesce(min(mode), '') AS weak_mode FROM (
 ) AS modes (mode) WHERE mode NOT IN ('on', 'true', 'yes', '1', 'remote_apply') \\gset`;
 
 /**
- * Prints the barrier, or nothing if there is another rule. Commits begin to wait only when the checkpointer has read
- * the setting. A new session with it shows that the checkpointer was signalled, and it reads between two checkpoints.
+ * Returns SQL that sets the rule, and prints the WAL position after which all commits wait for the standby. It prints
+ * nothing if another rule is set. Commits begin to wait only when the checkpointer has read the setting. A new session
+ * that has the setting shows that the checkpointer was signalled, and it reads the setting between two checkpoints.
  */
 export const requirement = (rule: SyncRule): string => `
 \\o /dev/null

@@ -6,8 +6,8 @@ import type { ChannelKind, Message } from '../types.js';
 const PATH = '/api/v2/alerts';
 
 /**
- * Alertmanager ends an alert by itself after this time. A firing one lasts long, so that a short outage of the managers
- * causes no false all-clear. A test outlasts the usual wait before a group's first message.
+ * Alertmanager resolves an alert by itself after this time. A firing alert lasts long, so that a short outage of the
+ * managers causes no false all-clear. A test outlasts the usual wait before a group's first message.
  */
 const LASTS: Readonly<Record<Message['kind'], Millis>> = { firing: 3_600_000, test: 120_000, resolved: 0 };
 
@@ -25,7 +25,7 @@ export const alertmanager: ChannelKind = {
       annotations: { summary: title, description: text },
       // `since` may be by the clock of another manager, and an alert that ends before it starts is refused.
       startsAt: rfc3339(Math.min(parseTime(since) || attempt.now, attempt.now)),
-      // Alertmanager tells nobody of an alert that has ended before it arrives.
+      // Alertmanager notifies nobody of an alert that has ended before it arrives.
       endsAt: rfc3339(attempt.now + LASTS[rule === WAS_DOWN ? 'test' : kind]),
     };
     return request(attempt, { url, body: JSON.stringify([alert]) });

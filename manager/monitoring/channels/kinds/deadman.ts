@@ -1,7 +1,10 @@
 import { HTTP, request } from '../http.js';
 import type { ChannelKind } from '../types.js';
 
-/** A service that raises the alarm when the pings end, such as Healthchecks or a push monitor of Uptime Kuma. */
+/**
+ * A dead man's switch: a service that raises the alarm when the pings stop, such as Healthchecks or a push monitor of
+ * Uptime Kuma.
+ */
 export const deadman: ChannelKind = {
   protocols: HTTP,
   recognizes: ({ hostname, pathname }) => hostname === 'hc-ping.com' || pathname.startsWith('/api/push/'),

@@ -2,7 +2,7 @@ import { cut } from '../../../../lib/cut.js';
 import { HTTP, request } from '../http.js';
 import type { ChannelKind } from '../types.js';
 
-/** Discord cannot be told to show plain text, but a backslash keeps each of these from being markup. */
+/** Discord cannot be told to show plain text, but a backslash keeps each of these characters from being markup. */
 const MARKUP = /[\\*_~`|<>[\]]|(?<=^ *)[#-]/gm;
 const SUPPRESS_EMBEDS = 4;
 

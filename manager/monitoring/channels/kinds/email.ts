@@ -9,7 +9,7 @@ import type { Attempt, ChannelKind, Failure, Outcome } from '../types.js';
 const ADDRESS = /^[^\s\p{Cc}@<>(),;:"\\]+@[\p{L}\p{N}.-]+$/u;
 const KEYS = ['from', 'to', 'tls'];
 
-/** smtps:// begins with TLS. smtp:// demands STARTTLS, unless it has tls=off. */
+/** smtps:// begins with TLS. smtp:// requires STARTTLS, unless it has tls=off. */
 export const email: ChannelKind = {
   protocols: ['smtp:', 'smtps:'],
   recognizes: ({ protocol }) => protocol.startsWith('smtp'),
@@ -68,7 +68,7 @@ async function send({ url, message, now, connection: { ca, ...connection } }: At
   }
 }
 
-/** Some relays, such as Google's, refuse a client that has no full name. */
+/** Some relays, such as Google's, refuse a client that has no fully qualified name. */
 function greetingName(from: string): string {
   const own = os.hostname();
   return own.includes('.') && !own.startsWith('localhost.') ? own : domainToASCII(from.replace(/.*@/, ''));

@@ -23,7 +23,7 @@ export const ntfy: ChannelKind = {
   },
 };
 
-/** Apps show these tags as pictures. Priority 3 is the default, and 5 the highest. */
+/** Apps show these tags as emoji. Priority 3 is the default, and 5 the highest. */
 function looks({ kind, severity }: Message): { priority: number; tags: string[] } {
   if (kind !== 'firing') return { priority: 3, tags: ['white_check_mark'] };
   return severity === 'critical' ? { priority: 5, tags: ['rotating_light'] } : { priority: 4, tags: ['warning'] };

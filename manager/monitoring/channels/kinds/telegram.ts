@@ -3,7 +3,7 @@ import { HTTP, request } from '../http.js';
 import type { ChannelKind } from '../types.js';
 
 const BOT = /^(.*\/bot[^/]+)(?:\/sendMessage)?\/?$/i;
-/** Telegram finds "@name" in plain text too. An invisible word joiner prevents that. */
+/** Telegram treats "@name" as a mention in plain text too. An invisible word joiner prevents that. */
 const MENTION = /(?<![\p{L}\p{N}_])@/gu;
 
 export const telegram: ChannelKind = {

@@ -7,7 +7,7 @@ import type { ChannelKind } from '../types.js';
 const PREFIX = 'whsec_';
 
 export const newSigningSecret = (random: Random): string => PREFIX + Buffer.from(random.bytes(32)).toString('base64');
-/** The standard asks for 24 to 64 bytes. */
+/** Standard Webhooks asks for 24 to 64 bytes. */
 export const isSigningSecret = (text: string): boolean => /^whsec_[A-Za-z0-9+/]{32,86}={0,2}$/.test(text);
 
 /** JSON, signed as Standard Webhooks specifies. It is the kind of every URL that no other kind recognizes. */

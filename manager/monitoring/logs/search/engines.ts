@@ -1,4 +1,4 @@
-/** Searches what the engine has of a task, for a node of a version that keeps no lines. */
+/** Searches a task's logs in its Docker Engine. Used for nodes of older versions, which keep no lines themselves. */
 import { parseTime } from '../../../../lib/clock.js';
 import { limits } from '../../../../lib/limits.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
@@ -11,7 +11,7 @@ import { pastLines, type LineSource } from '../task-lines.js';
 import type { Found, Search } from './request.js';
 import type { Sieve } from './sieve.js';
 
-/** Memory of a line besides its text. */
+/** The memory that a line takes besides its text. */
 const LINE_BYTES = 200;
 
 export const originOf = (task: Task): LogOrigin => ({
@@ -23,7 +23,7 @@ export const originOf = (task: Task): LogOrigin => ({
   slot: task.slot,
 });
 
-/** Throws as `TaskLines` and `Sieve` say. */
+/** Throws the errors of `TaskLogReader.read` and `LogLineFilter`. */
 export async function* engineLines(
   source: LineSource & { sieve: Sieve },
   task: Task,
@@ -52,7 +52,7 @@ async function* matches(
   const { since: begin, until } = periodOf(search.filter);
   const purged = purgedUntil(source.store.view.cluster()?.log_purges ?? [], task.service_name);
   const since = purged > begin ? purged : begin;
-  // The engine counts its tail before it filters.
+  // The engine applies `tail` before our filters, so it can only be used without them.
   const isTail = search.newest_first && search.spans === 0 && pattern === '' && end === '' && stdout && stderr;
   const tail = isTail && mostOf(search) < Infinity ? mostOf(search) : -1;
   for await (const part of pastLines(source, task, { follow: false, tail, since, stdout, stderr }, signal)) {
@@ -74,14 +74,14 @@ async function counted(parts: AsyncIterable<LogLine[]>, { filter, spans }: Searc
   return counts;
 }
 
-/** An engine only reads forward. So this holds the last lines, and says so if they did not all fit. */
+/** An engine only reads forward. So this buffers the last lines, and reports if they did not all fit. */
 async function* reversed(parts: AsyncIterable<LogLine[]>, task: Task, most: number): AsyncGenerator<Found> {
   const bytesOf = ({ data }: LogLine): number => data.length + LINE_BYTES;
   const last: LogLine[] = [];
   let [bytes, isCut] = [0, false];
   for await (const lines of parts) {
     for (const line of lines) {
-      last.push({ ...line, data: Buffer.from(line.data) }); // or it would hold all that was read with it
+      last.push({ ...line, data: Buffer.from(line.data) }); // a copy, so that the whole read buffer is not retained
       bytes += bytesOf(line);
     }
     let dropped = 0;

@@ -1,4 +1,4 @@
-/** Asks a node for the lines that it keeps, and checks its answer. A worker may say anything. */
+/** Asks a node to search the log lines that it keeps, and validates its responses, since a worker is not trusted. */
 import { PassThrough } from 'node:stream';
 import { cut } from '../../../../lib/cut.js';
 import { swarmError } from '../../../../lib/errors.js';
@@ -17,10 +17,13 @@ import type { StoreView } from '../../../store/types.js';
 import type { Found, Search } from './request.js';
 
 const MESSAGE_BYTES = 1024;
-/** A line that was cut ends with a remark. */
+/** A truncated line ends with a remark, which needs some room. */
 const LINE_BYTES = limits.log_line_bytes_max + 100;
 
-/** The node waits while the caller does. Throws as `CallNode` says, and NODE_CALL_BROKEN for a wrong answer. */
+/**
+ * The node is read no faster than the caller consumes. Throws the errors of `CallNode`, and NODE_CALL_BROKEN for an
+ * invalid response.
+ */
 export async function* keptLines(
   { callNode, view }: { callNode: CallNode; view: StoreView },
   nodeId: string,
@@ -29,7 +32,7 @@ export async function* keptLines(
 ): AsyncGenerator<Found> {
   const check = checker(view, nodeId, search);
   const answers = new PassThrough({ objectMode: true, highWaterMark: 0 });
-  // A stream that is destroyed never calls a writer back that waits for room.
+  // A destroyed stream never calls back a writer that waits for room.
   let resume = (): void => undefined;
   answers.on('close', () => resume());
   const download = searchAnswers(async (response) => {
@@ -45,7 +48,7 @@ export async function* keptLines(
   if (failure) throw failure.error;
 }
 
-/** Returns a function that takes each response of the node in turn. */
+/** Returns a function that validates each response of the node in turn. */
 function checker(view: StoreView, node_id: string, search: Search): (response: SearchLogsResponse) => Found {
   const { scope, filter, spans } = search;
   const { since, until } = periodOf(filter);

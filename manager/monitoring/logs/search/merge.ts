@@ -1,11 +1,14 @@
-/** Merges sorted streams of lines. It holds one part of each, and asks for the next only when that has been taken. */
+/**
+ * Merges sorted streams of lines. It holds one batch of each stream, and reads the next only when that batch is
+ * consumed.
+ */
 import type { Stamp } from '../../../../lib/log-stamp.js';
 
 interface Timed {
   timestamp: Stamp;
 }
 
-/** Returns parts that are sorted, also across parts. Equal times keep the order of their stream. */
+/** Yields batches that are sorted, also across batches. Lines with equal times keep the order of their stream. */
 export async function* merged<Line extends Timed>(
   streams: readonly AsyncIterable<Line[]>[],
   isNewestFirst: boolean,
@@ -25,7 +28,8 @@ export async function* merged<Line extends Timed>(
       await Promise.all(heads.filter(({ lines }) => lines.length === 0).map(fill));
       heads = heads.filter(({ lines }) => lines.length > 0);
       if (heads.length === 0) return;
-      // No stream can bring a line before the end of its own part.
+      // No stream can yield a line earlier than the end of its current batch, so all lines up to the earliest such end
+      // are ready.
       const safe = heads.flatMap(({ lines }) => lines.slice(-1)).reduce((a, b) => (order(a, b) <= 0 ? a : b));
       const due = heads.flatMap(({ lines }) => {
         const end = lines.findIndex((line) => order(line, safe) > 0);
@@ -34,7 +38,7 @@ export async function* merged<Line extends Timed>(
       yield due.sort(order);
     }
   } finally {
-    // Not awaited: after an error, others may still wait for their nodes.
+    // Not awaited: after an error, other streams may still wait for their nodes.
     void Promise.allSettled(heads.map(async ({ parts }) => parts.return?.()));
   }
 }

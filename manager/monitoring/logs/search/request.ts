@@ -1,4 +1,4 @@
-/** Checks the request of a search, before any node sees it. */
+/** Validates a log search request, before any node sees it. */
 import { swarmError } from '../../../../lib/errors.js';
 import { limits } from '../../../../lib/limits.js';
 import { stampOf } from '../../../../lib/log-stamp.js';
@@ -7,10 +7,9 @@ import type { LogScope } from '../../../../proto/gen/swarm/v1/LogScope.js';
 import type { SearchLogsRequest } from '../../../../proto/gen/swarm/v1/SearchLogsRequest.js';
 import type { SearchLogsResponse } from '../../../../proto/gen/swarm/v1/SearchLogsResponse.js';
 
-/** Its times are stamps, or "". */
+/** The times in `filter` are normalized, so that they compare as text, or are "". */
 export type Search = SearchLogsRequest & { scope: LogScope; filter: LogFilter };
 
-/** A part of an answer. */
 export type Found = Partial<SearchLogsResponse>;
 
 const EVERYTHING: LogScope = { stack: '', service_names: [], task_ids: [], slot: 0 };

@@ -1,4 +1,4 @@
-/** One search: asks the nodes, merges their answers, and names what it lacks. */
+/** Runs one log search: queries the nodes, merges their responses by time, and reports which lines are missing. */
 import { setMaxListeners } from 'node:events';
 import { MINUTE } from '../../../../lib/clock.js';
 import { hasCode, messageOf } from '../../../../lib/errors.js';
@@ -40,11 +40,11 @@ export class Searching {
   readonly #source: SearchSource;
   readonly #search: Search;
   readonly #reader: Reader<SearchLogsResponse>;
-  /** The places that are being read. Each can be given up. */
+  /** The targets that are being read, by the controller that aborts each. */
   readonly #open = new Map<AbortController, Place>();
-  /** The sum of the latest counts of all places. */
+  /** For a histogram: the number of matches in each span, summed over the latest counts of all targets. */
   readonly #counts: number[];
-  /** The tasks of a node fail for the same reason. */
+  /** Failures are reported once, since all tasks of a node fail for the same reason. */
   readonly #told = new Set<string>();
 
   constructor(source: SearchSource, search: Search, reader: Reader<SearchLogsResponse>) {
@@ -79,7 +79,8 @@ export class Searching {
     const search = this.#search;
     const tasksOn = ({ id }: Node): Task[] =>
       [...view.tasks.byNode(id)].filter((task) => mayHaveLines(task) && hasOrigin(search.scope, originOf(task)));
-    // Containers can outlive the contact to their node, but then the store still has their tasks.
+    // A node that was down for the whole period is skipped, unless the store still has its tasks: containers can keep
+    // running while their node is unreachable.
     const wasAwayThroughout = (node: Node): boolean =>
       (stampOf(node.status.down_since) ?? search.filter.since) < search.filter.since && tasksOn(node).length === 0;
     const nodes = [...view.nodes.values()].filter((node) => node.description && !wasAwayThroughout(node));
@@ -96,7 +97,7 @@ export class Searching {
     return { places: [...kept, ...inEngines], older };
   }
 
-  /** Sends the lines in messages of a usual size, up to the limits of the request. */
+  /** Sends the lines in messages of limited size, up to the limits of the request. */
   async #send(parts: AsyncIterable<LogLine[]>): Promise<void> {
     const { limit, task_limit } = this.#search;
     const sent = new Map<string, number>();
@@ -114,7 +115,7 @@ export class Searching {
     }
   }
 
-  /** Returns the lines of a place. All else that it says goes to the reader at once, and so does its failure. */
+  /** Yields the lines of a target. The rest of its responses goes to the reader at once, and so does its failure. */
   async *#linesOf(place: Place): AsyncGenerator<LogLine[]> {
     const { store, clock } = this.#source;
     const { id: nodeId } = place.node;
@@ -137,7 +138,7 @@ export class Searching {
       for await (const { origins = [], lines = [], gaps = [], missing = [], counts = [] } of place.read(signal)) {
         const shown = isShown(origins, lines);
         const total = counts.length > 0 ? this.#recount(counted, (counted = counts)) : [];
-        // Purges come from the store, so that each is told once.
+        // The gaps of purges come from the store instead, so that each is reported once.
         const news = { origins, gaps: gaps.filter(({ cause }) => cause !== 'purged'), missing, counts: total };
         if (shown.length === 0 && isEmpty(news)) continue;
         cancel(); // a slow reader is not the node's fault
@@ -157,7 +158,7 @@ export class Searching {
     }
   }
 
-  /** Returns a filter for the lines of one place. A node that has just come back may not know of a purge yet. */
+  /** Returns a filter for the lines of one target. A node that has just come back may not know of a purge yet. */
   #unpurged(): (origins: SearchLogsResponse['origins'], lines: LogLine[]) => LogLine[] {
     const purges = this.#source.store.view.cluster()?.log_purges ?? [];
     const { since } = periodOf(this.#search.filter);

@@ -1,4 +1,7 @@
-/** Applies a pattern on the manager's own thread, which also sends raft's heartbeats. */
+/**
+ * Filters log lines by a search pattern on the manager's own thread. That thread also sends raft's heartbeats, so the
+ * work is split into short slices.
+ */
 import { createContext, Script } from 'node:vm';
 import { nextTurn, type Clock } from '../../../../lib/clock.js';
 import { swarmError } from '../../../../lib/errors.js';
@@ -9,7 +12,7 @@ import type { Pattern } from '../../../../model/logs/pattern.js';
 /** Returns the lines that match. Throws LOG_PATTERN_SLOW, and then for all later calls too. */
 export type Sieve = <Line extends { data: Buffer }>(lines: readonly Line[]) => Promise<Line[]>;
 
-/** All calls of a sieve together take one slice in each turn of the event loop. */
+/** All calls of one filter together take one slice in each turn of the event loop. */
 export function sieveOf(pattern: Pattern, clock: Clock): Sieve {
   let queue: Promise<unknown> = Promise.resolve();
   const sift: Sieve = async (lines) => {

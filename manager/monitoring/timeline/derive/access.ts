@@ -1,4 +1,4 @@
-/** Links, sign-ins and certificates. Their hashes are not told. */
+/** Timeline entries for grants: sign-in links, sign-ins and client certificates. Their hashes are not recorded. */
 import type { EventOf, Told } from './told.js';
 
 const TYPES = { create: 'grant.created', update: 'grant.used', remove: 'grant.removed' } as const;

@@ -1,4 +1,7 @@
-/** Incidents, silences and channels. Of a channel, only the name is told: its address is a secret. */
+/**
+ * Timeline entries for incidents, silences and alert channels. Only a channel's name is recorded, since its URL is a
+ * secret.
+ */
 import { sameMessage } from '../../../../proto/objects.js';
 import type { EventOf, Told } from './told.js';
 

@@ -1,4 +1,7 @@
-/** The certificates of sites. Their keys are not told. */
+/**
+ * Timeline entries for the TLS certificates of routed hosts, and their issuers. Keys are not recorded. `setback` is the
+ * last failure.
+ */
 import { STACK_LABEL } from '../../../../model/labels.js';
 import { issuerName } from '../../../../model/route/certificate-report.js';
 import type { Context, EventOf, Told } from './told.js';
@@ -7,7 +10,7 @@ export function ofCertificate(event: EventOf<'certificate'>, { view }: Context):
   if (event.action === 'remove') return [];
   const { id, host, issued, setback } = event.object;
   const old = event.action === 'update' ? event.old : undefined;
-  // The order of an index may differ between managers.
+  // Sorted by name, since the order of a store index may differ between managers.
   const [owner] = [...view.services.byRouteHost(host)]
     .map(({ spec }) => spec)
     .sort((a, b) => (a.name < b.name ? -1 : 1));
@@ -24,7 +27,7 @@ export function ofCertificate(event: EventOf<'certificate'>, { view }: Context):
   return [{ type: 'certificate.failed', ...about, facts: { message: setback.problem } }];
 }
 
-/** An outage is told once, however long it lasts. */
+/** An issuer's outage gets one entry, however long it lasts. */
 export function ofIssuer(event: EventOf<'issuer'>): Told[] {
   const { id, directory, setback } = event.object;
   if (event.action !== 'update' || !setback) return [];

@@ -1,4 +1,4 @@
-/** The cluster's settings. Of its tokens and keys, only the fact of a change is told. */
+/** Timeline entries for the cluster object. For its tokens and keys, only the fact of a change is recorded. */
 import { STACK_LABEL } from '../../../../model/labels.js';
 import { nodeName } from '../../../../model/node/name.js';
 import { hostsInMaintenance } from '../../../../model/route/maintenance.js';
@@ -31,7 +31,7 @@ const settings = message<ClusterSpec & Pick<Cluster, 'feature_level'>>({
   }),
   node_cert_expiry: at('cert_expiry', duration),
   encryption_config: message({ auto_lock_managers: at('autolock') }),
-  // Their addresses and options may contain logins.
+  // The URLs and options of external CAs may contain credentials.
   external_cas: at(
     'external_ca',
     list(({ protocol }) => protocol),
@@ -51,7 +51,7 @@ const settings = message<ClusterSpec & Pick<Cluster, 'feature_level'>>({
 });
 const settingsOf = ({ spec, feature_level }: Cluster) => ({ ...spec, feature_level });
 
-/** Each returns "" for something that does not exist. */
+/** Each function returns "" if the cluster has no such secret. */
 const ROTATED: Readonly<Record<string, (cluster: Cluster) => string>> = {
   worker_token: ({ root_ca }) => root_ca.worker_join_token,
   manager_token: ({ root_ca }) => root_ca.manager_join_token,

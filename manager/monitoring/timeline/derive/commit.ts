@@ -1,4 +1,4 @@
-/** Turns a commit into entries. Pure, so every manager gets the same ones. */
+/** Turns a commit of the store into timeline entries. Pure, so every manager derives the same entries. */
 import { rfc3339, type Millis } from '../../../../lib/clock.js';
 import { cut } from '../../../../lib/cut.js';
 import { limits } from '../../../../lib/limits.js';
@@ -25,7 +25,7 @@ interface Moment {
   /** The store right after the commit. */
   view: StoreView;
   position: Position;
-  /** Only for removals below MONITORING_LEVEL, whose time nobody has recorded. */
+  /** Only used for removals below MONITORING_LEVEL, whose transactions record no time. */
   now: Millis;
 }
 
@@ -91,7 +91,10 @@ function toldBy(event: StoreEvent, context: Context): Told[] {
   }
 }
 
-/** The first entry of a write carries its event. A write that tells nothing else gets an entry for that. */
+/**
+ * The first entry of a write carries its Docker API event. A write without any entry gets one of the hidden type
+ * `touched` for that.
+ */
 function withDockerEvent(write: StoreEvent, told: Told[]): Told[] {
   const event = dockerEventOf(write);
   if (!event) return told;

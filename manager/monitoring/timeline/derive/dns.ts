@@ -1,4 +1,4 @@
-/** The zones of DNS. Their credentials, and the records of others, are not told. */
+/** Timeline entries for DNS zones. Their credentials, and the records that others own, are not recorded. */
 import { isDeepStrictEqual } from 'node:util';
 import { publishedIn } from '../../../../model/dns/addresses.js';
 import type { EventOf, Told } from './told.js';

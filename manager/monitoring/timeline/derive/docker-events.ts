@@ -1,4 +1,4 @@
-/** Writes as events of the Docker API. */
+/** Converts a store write into an event of the Docker API. */
 import {
   dockerEvent,
   faceOf,
@@ -12,7 +12,7 @@ import { asUsersSee } from './resources.js';
 
 export function dockerEventOf(write: StoreEvent): DockerEvent | undefined {
   const { kind, action, object } = write;
-  // Such a write changes nothing that clients can see.
+  // A write of `pulled_images` changes nothing that clients can see.
   if (kind === 'service' && action === 'update' && !sameMessage(write.old.pulled_images, object.pulled_images))
     return undefined;
   if (kind === 'service')

@@ -1,3 +1,4 @@
+/** Timeline entries for nodes. */
 import { STACK_LABEL } from '../../../../model/labels.js';
 import { nodeReason } from '../../../../model/reasons.js';
 import { isTerminal } from '../../../../model/task/state.js';
@@ -23,7 +24,10 @@ const touchesTasks = ({ type, facts }: Told): boolean =>
   ['node.down', 'node.back', 'node.removed'].includes(type) ||
   (type === 'node.availability' && facts?.['to'] === 'drain');
 
-/** The tasks of a node that is down may have ended without its word. They count, so its return is told to their services. */
+/**
+ * Returns the services and stacks with tasks on the node. Tasks that were lost while the node was down (`unheard`)
+ * count too, so that its return shows in their services' timelines.
+ */
 function namesOn(view: StoreView, id: string): string[] {
   const tasks = [...view.tasks.byNode(id)].filter(({ status }) => status.unheard || !isTerminal(status.state));
   const names = tasks.flatMap(({ service_name, service_labels }) => [service_name, service_labels[STACK_LABEL] ?? []]);

@@ -1,4 +1,7 @@
-/** Secrets, configs and networks. Of the first two, only names and labels are told, not even a digest of their data. */
+/**
+ * Timeline entries for secrets and configs (payloads), stored variables and networks. For payloads, only names and
+ * labels are recorded, not even a digest of their data.
+ */
 import { STACK_LABEL } from '../../../../model/labels.js';
 import { valueNameOf } from '../../../../model/variables/names.js';
 import { differences, networkDifferences } from '../../../../model/words/differences.js';
@@ -38,7 +41,7 @@ export function ofPayload(event: PayloadEvent): Told[] {
   return [{ ...about(kind, object), type: old ? `${kind}.updated` : `${kind}.created`, differences: changed }];
 }
 
-/** Names the versions, and never a value. */
+/** Records the versions of the variables, and never a value. */
 export function ofVariables(event: EventOf<'variable_set'>, view: StoreView): Told[] {
   const { action, object } = event;
   const versions: Row<string[]> = (ids) =>

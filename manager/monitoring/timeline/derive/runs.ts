@@ -1,4 +1,4 @@
-/** The tasks of `swarm run`. One that never starts has run nothing, and gets no entry. */
+/** Timeline entries for the tasks of `swarm run`. A task that never starts has run nothing, and gets no entry. */
 import { shellQuote } from '../../../../lib/shell-quote.js';
 import { isAtLeast, isTerminal } from '../../../../model/task/state.js';
 import { aboutTask, type Context, type EventOf, type Told } from './told.js';

@@ -1,4 +1,4 @@
-/** Services, their updates and their tasks, and the deploys of stacks. */
+/** Timeline entries for services, their updates and their tasks, and the deploys of stacks. */
 import { STACK_LABEL } from '../../../../model/labels.js';
 import { withNetworkNames } from '../../../../model/network/targets.js';
 import { taskReason, updateReason } from '../../../../model/reasons.js';
@@ -43,7 +43,7 @@ function specChange(old: Service, now: Service, context: Context): Told[] {
   if (old.spec_version.index === now.spec_version.index) return [];
   if (!isSameVersion(old.spec, now.spec)) return [{ type: 'service.updated', ...newVersion(old.spec, now, context) }];
   const isForced = old.spec.task_template.force_update !== now.spec.task_template.force_update;
-  // A forced job tells that it runs.
+  // A forced update of a job gets the entry `job.started` instead.
   return [...scaling(old, now), ...(isForced && !isJob(now.spec) ? [{ type: 'service.restarted' } as const] : [])];
 }
 
@@ -68,7 +68,7 @@ function scaling(old: Service, { spec, autoscale_status: status }: Service): Tol
   return [{ type: 'service.autoscaled', facts: { ...facts, cpu_percent: status.cpu_percent } }];
 }
 
-/** The start of an update needs no entry, since the change of the service is one. */
+/** The start of an update needs no entry, since the change of the service has one. */
 function updateStep({ update_status: old }: Service, { update_status: now }: Service): Told[] {
   if (!now || now.state === old?.state || now.state === 'none' || now.state === 'updating') return [];
   const isEnd = now.state === 'completed' || now.state === 'rollback_completed';
@@ -119,7 +119,7 @@ export function ofDeploy(event: EventOf<'stack_revision'>): Told[] {
   return [...start, { ...common, type: `deploy.${state === 'untried' ? 'succeeded' : state}`, facts }];
 }
 
-/** Most writes of a cluster come through here, and leave at the first or second check. */
+/** Most writes of a cluster are task writes and pass through here. Nearly all return at the first or second check. */
 export function ofTask(event: EventOf<'task'>, context: Context): Told[] {
   return [...ofOomKills(event, context), ...ofTaskEnd(event, context)];
 }

@@ -1,4 +1,4 @@
-/** Backups, restores and restore tests of whole stacks. */
+/** Timeline entries for backups, restores and restore tests of whole stacks. */
 import type { EntryType } from '../../../../model/timeline/types.js';
 import type { StackOperation } from '../../../../proto/types.js';
 import type { EventOf, Told } from './told.js';
@@ -7,7 +7,7 @@ export function ofStackBackup(event: EventOf<'stack_backup'>): Told[] {
   if (event.action === 'remove') return [];
   const { id, operation, history } = event.object;
   const tell = (type: EntryType, { kind, automatic, author, message, set }: StackOperation): Told => {
-    // A test runs in the record of its copy.
+    // A restore test is stored under the name of its temporary copy of the stack.
     const stack = kind === 'test' ? set.stack : id;
     const subject = { kind: 'stack_backup', id: stack, name: stack };
     const facts = { operation: kind, automatic, message };

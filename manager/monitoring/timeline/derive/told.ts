@@ -1,4 +1,4 @@
-/** What the files of this folder share. */
+/** Types and helpers for the functions that derive timeline entries from store events. */
 import { STACK_LABEL } from '../../../../model/labels.js';
 import { taskName } from '../../../../model/task/name.js';
 import type { Note } from '../../../../model/timeline/types.js';
@@ -7,7 +7,10 @@ import type { Task } from '../../../../proto/types.js';
 import { nameOf } from '../../../rules/objects/levels.js';
 import type { Kind, StoreEvent, StoreView } from '../../../store/types.js';
 
-/** What an event tells. Facts that are empty, zero or false are left out. */
+/**
+ * A timeline entry before it gets its key and time. Facts that are empty, zero or false are left out of the stored
+ * entry.
+ */
 export interface Told extends Omit<Note, 'facts' | 'differences'> {
   facts?: Readonly<Record<string, string | number | boolean | undefined>>;
   differences?: readonly Difference[];
@@ -21,7 +24,7 @@ export interface Context {
 
 export type EventOf<K extends Kind> = Extract<StoreEvent, { kind: K }>;
 
-/** Returns the id of a node that is gone. */
+/** Returns the node's name, or its id if the node is gone. */
 export function nodeNamed(view: StoreView, id: string): string {
   const node = view.nodes.get(id);
   return node ? nameOf(node) : id;

@@ -1,4 +1,4 @@
-/** Operations on volumes, and the targets of backups. */
+/** Timeline entries for operations on volumes, and for backup targets. */
 import { STACK_LABEL } from '../../../../model/labels.js';
 import { isPromoting } from '../../../../model/volume/activity.js';
 import { operationName } from '../../../../model/volume/operation-words.js';
@@ -37,7 +37,7 @@ function storyOf(old: Volume | undefined, now: Volume, view: StoreView): Told[] 
       facts: { from: nodeNamed(view, old.node_id), to: nodeNamed(view, now.node_id) },
     });
   const ended = now.history.find(({ id }) => id === old?.operation?.id);
-  // A stack tells of the operations that it runs on its volumes.
+  // An operation that is part of a stack's backup or restore has the stack's entry instead.
   if (ended?.stack === '' && ended.state !== 'running')
     told.push({ type: `volume.${ended.state}`, facts: factsOf(ended) });
   if (now.operation?.stack === '' && now.operation.id !== old?.operation?.id)

@@ -1,4 +1,8 @@
-/** Answers a query from the archive, one block after the other. */
+/**
+ * Answers a query for resource usage from the history on disk, one block after the other. The fine tier has blocks of
+ * an hour in steps of a minute; the coarse tier has blocks of a day in steps of half an hour. A `UsagePlace` is a
+ * block's time range, with how many minutes of each step it covers.
+ */
 import { nextTurn, rfc3339, type Millis } from '../../../../lib/clock.js';
 import { limits } from '../../../../lib/limits.js';
 import {
@@ -17,7 +21,7 @@ import { Buckets, sumOfPoints } from './point.js';
 import { requestKeysOf, select, stepsOf, type Query, type Steps } from './query.js';
 import { REQUEST_PEAKS } from './request-point.js';
 
-/** The points of these keys, added up. `highest`: as for `sumOfPoints`. */
+/** The points of the series with these keys, added up. In the column `maxColumn`, the maximum is taken instead. */
 interface Sum {
   keys: string[];
   highest: number | undefined;

@@ -1,8 +1,10 @@
 /**
- * The resource history on this manager's disk.
+ * The history of resource usage on this manager's disk.
  *
- * Owns: a store with two tiers and a journal. A minute is one record of the journal. When one of another
- * hour arrives, the journal moves into the blocks of both tiers. Readers see it as if it had moved already.
+ * It has two tiers of blocks (fine: an hour in steps of a minute; coarse: a day in steps of half an hour), and a
+ * journal. Each new minute is one record of the journal. When a minute of another hour arrives, the journal is flushed
+ * into the blocks of both tiers. Readers see the journal as if it had been flushed already. A `UsagePlace` is a block's
+ * time range, with how many minutes of each step it covers.
  */
 import { MINUTE, type Millis } from '../../../../lib/clock.js';
 import type { HistoryDb, OpenDb } from '../../../../lib/history/sealed-db.js';
@@ -17,17 +19,17 @@ import { blockCodec, TierStore, timeKey } from './tier-store.js';
 export const ONE_MINUTE = { step: MINUTE, span: MINUTE };
 
 const JOURNAL = 'journal/';
-/** Records that are opened in one turn of the event loop. */
+/** The number of journal records that are decrypted in one turn of the event loop. */
 const READ_AT_ONCE = 5;
 
 interface Index {
   fine: TierStore;
   coarse: TierStore;
-  /** The hour of the journal, and the minutes that it has. It has no chunks. */
+  /** The hour of the journal, and the minutes that it covers. This block holds no data. */
   journal: Block | undefined;
 }
 
-/** Its methods run one after the other, and reject with HISTORY_UNAVAILABLE. */
+/** The methods run one after the other, and reject with HISTORY_UNAVAILABLE. */
 export class Archive {
   readonly #store: HistoryStore<Index>;
 
@@ -35,7 +37,7 @@ export class Archive {
     this.#store = new HistoryStore({ openDb, onLost, load: (db) => this.#load(db) });
   }
 
-  /** Stores a block of one minute, unless it has that minute. */
+  /** Stores a block of one minute, unless that minute is stored already. */
   addMinute(minute: Block): Promise<void> {
     return this.#store.use(async (index) => {
       const hour = Block.around(minute.start, FINE);
@@ -55,7 +57,7 @@ export class Archive {
     });
   }
 
-  /** Whether another manager's block has minutes that this one lacks and would keep. */
+  /** Whether another manager's block has minutes that this archive lacks and would keep. */
   wants(tier: Tier, { start, covered }: UsagePlace): Promise<boolean> {
     return this.#store.use((index) => {
       const own = placeOf(index, tier, start).covered;
@@ -63,7 +65,7 @@ export class Archive {
     });
   }
 
-  /** Returns the blocks of a tier, oldest first. */
+  /** Returns the time ranges of a tier's blocks, oldest first. */
   places(tier: Tier): Promise<UsagePlace[]> {
     return this.#store.use((index) => {
       const starts = new Set(storeOf(index, tier).places.map(({ start }) => start));
@@ -72,7 +74,7 @@ export class Archive {
     });
   }
 
-  /** Returns the keys in a block of the coarse tier, each with its stack. */
+  /** Returns the series keys in a block of the coarse tier, each with its stack. */
   names(start: Millis): Promise<Map<string, string>> {
     return this.#store.use(async ({ coarse, journal }) => {
       const names = new Map<string, string>();
@@ -84,7 +86,7 @@ export class Archive {
     });
   }
 
-  /** Returns the wanted chunks of a block. */
+  /** Returns a block with the series whose keys pass `isWanted`. */
   read(tier: Tier, start: Millis, isWanted?: (key: string) => boolean): Promise<Block> {
     return this.#store.use(async (index) => {
       const { fine, journal } = index;
@@ -116,7 +118,7 @@ export class Archive {
     return hour;
   }
 
-  /** After a crash in between, it is done again, which changes nothing. */
+  /** Idempotent, so it is safe to repeat after a crash in the middle. */
   async #emptyJournal(index: Index): Promise<void> {
     if (!index.journal) return;
     const { start, covered } = index.journal;
@@ -125,7 +127,7 @@ export class Archive {
     index.journal = undefined;
   }
 
-  /** On a disk that is nearly full, both tiers give up the same share. */
+  /** On a disk that is nearly full, both tiers shrink by the same share. */
   async #trim({ fine, coarse }: Index): Promise<void> {
     const [stored, room] = [fine.bytes + coarse.bytes, this.#store.db.room()];
     const share = room < 0 && stored > 0 ? Math.max(stored + room, limits.history_kept_bytes) / stored : undefined;
@@ -141,7 +143,7 @@ async function mergeHour({ fine, coarse }: Index, hour: Block): Promise<void> {
   await coarse.merge(await whole.inStepsOf(COARSE.step));
 }
 
-/** What is known of a block, with the journal. */
+/** Returns a block's time range and coverage, including the minutes in the journal. */
 function placeOf(index: Index, tier: Tier, start: Millis): UsagePlace {
   const place = new Block(storeOf(index, tier).placeAt(start) ?? Block.around(start, tier));
   const { journal } = index;

@@ -1,4 +1,8 @@
-/** The points of all nodes and services in a span of time: a minute, an hour of minutes, or a day of half hours. */
+/**
+ * A block holds the usage of all nodes and services in a span of time: a minute, an hour of minutes, or a day of half
+ * hours. Each series has one point (point.ts) for each step. A `UsagePlace` is a block's time range, and its `covered`
+ * says how many minutes of each step are known.
+ */
 import { MINUTE, nextTurn, type Millis } from '../../../../lib/clock.js';
 import { swarmError } from '../../../../lib/errors.js';
 import { limits } from '../../../../lib/limits.js';
@@ -9,9 +13,9 @@ import { Buckets, MINUTES, WIDTH } from './point.js';
 /** One resolution of the history. */
 export interface Tier {
   step: Millis;
-  /** Of one block. */
+  /** The time that one block spans. */
   span: Millis;
-  /** The most that is kept. Counting blocks, not their age, means that a wrong clock cannot delete the history. */
+  /** Retention counts blocks, not their age, so that a wrong clock cannot delete the history. */
   blocks: number;
   bytes: number;
 }
@@ -32,7 +36,10 @@ export const TIERS = [FINE, COARSE];
 
 export const roundDown = (at: Millis, unit: Millis): Millis => Math.floor(at / unit) * unit;
 
-/** Names a node, a service or its requests. A service that is removed and created again has the same key. */
+/**
+ * Returns the key of a node's or a service's series, or of that of a service's requests. A service that is removed and
+ * created again has the same key.
+ */
 export const keyOf = (kind: 'node' | 'service' | 'requests', name: string): string => `${kind}/${name}`;
 export function subjectOf(key: string): { kind: string; name: string } {
   const slash = key.indexOf('/');
@@ -112,7 +119,7 @@ export class Block implements UsagePlace {
   }
 
   /**
-   * Takes over the points of a block with the same step inside this one. Of two points for the same time, the one with
+   * Merges in a block that has the same step, and lies inside this one. Of two points for the same time, the one with
    * more minutes stays, else the first. So nothing counts twice, however often it arrives.
    */
   async merge(other: Block, isWanted: (key: string) => boolean = () => true): Promise<this> {
@@ -129,7 +136,7 @@ export class Block implements UsagePlace {
     return this;
   }
 
-  /** Returns the same time in longer steps. */
+  /** Returns a block for the same time, in longer steps. */
   async inStepsOf(step: Millis): Promise<Block> {
     const ratio = step / this.step;
     const block = new Block(placeInStepsOf(this, step));
@@ -150,7 +157,7 @@ export class Block implements UsagePlace {
     }
   }
 
-  /** Returns undefined if the block has no room for another one. */
+  /** Returns undefined if the block has no room for another series. */
   #chunk(key: string, stack: string): Chunk | undefined {
     let chunk = this.chunks.get(key);
     if (chunk) chunk.stack = stack;
@@ -162,7 +169,7 @@ export class Block implements UsagePlace {
 
 export interface Names {
   keys: string[];
-  /** For each key. */
+  /** The stack of each key. */
   stacks: string[];
 }
 
@@ -171,11 +178,11 @@ export const namesIn = ({ keys, stacks }: UsageBlock): Names => ({
   stacks: stacks.split('\n'),
 });
 
-/** The name of a stack is a label, which may contain anything. */
+/** Replaces newlines first, since the name of a stack is a label, which may contain anything. */
 const asLines = (texts: readonly string[]): string =>
   texts.map((text) => (text.includes('\n') ? text.replaceAll('\n', ' ') : text)).join('\n');
 
-/** Notes in `place` the minutes that `inner` knows. */
+/** Adds the minutes that `inner` covers to those that `place` covers. */
 export function cover(place: UsagePlace, inner: UsagePlace): void {
   const offset = (inner.start - place.start) / place.step;
   inner.covered.forEach(
@@ -183,7 +190,7 @@ export function cover(place: UsagePlace, inner: UsagePlace): void {
   );
 }
 
-/** Returns the same time in longer steps. */
+/** Returns the same time range and coverage in longer steps. */
 export function placeInStepsOf(place: UsagePlace, step: Millis): UsagePlace {
   const ratio = step / place.step;
   const minutes = Array.from({ length: place.covered.length / ratio }, (_, i) =>
@@ -192,5 +199,5 @@ export function placeInStepsOf(place: UsagePlace, step: Millis): UsagePlace {
   return { start: place.start, step, covered: Buffer.from(minutes) };
 }
 
-/** It copies, since the bytes may begin at an odd address. */
+/** Copies the bytes, since they may begin at an odd address. */
 export const codesOf = (bytes: Uint8Array): Uint16Array => new Uint16Array(new Uint8Array(bytes).buffer);

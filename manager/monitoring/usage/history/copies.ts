@@ -1,6 +1,6 @@
 /**
- * Fetches the blocks of the resource history that other managers have and this one lacks. No manager knows what it
- * lacks, so it asks after the start and after a gap, and then with growing pauses.
+ * Fetches the blocks of the resource history that other managers have and this one lacks. A manager cannot know what it
+ * lacks, so it asks after its start and after a gap, and then with backoff.
  */
 import { MINUTE, SECOND } from '../../../../lib/clock.js';
 import type { Fetcher } from '../../../../lib/history/catch-up.js';
@@ -10,7 +10,7 @@ import type { UsagePlace } from '../../../../proto/gen/swarm/v1/UsagePlace.js';
 import type { Archive } from './archive.js';
 import { Block, TIERS } from './block.js';
 
-/** What managers ask of each other. */
+/** The calls that one manager makes to another. A `UsagePlace` identifies a block by its time range. */
 export interface UsageCalls {
   addMinute(minute: UsageBlock, signal: AbortSignal): Promise<void>;
   listBlocks(signal: AbortSignal): Promise<UsagePlace[]>;
@@ -18,7 +18,10 @@ export interface UsageCalls {
 }
 
 export function blockFetcher(archive: Archive): Fetcher<UsageCalls> {
-  /** Minutes first, since half hours follow from them. Newest first, since the oldest may find no room. */
+  /**
+   * The tier of minutes comes first, since half hours are derived from it. The newest blocks come first, since there
+   * may be no room for the oldest.
+   */
   const fetchBlocks = async (peer: UsageCalls, places: readonly UsagePlace[], signal: AbortSignal): Promise<void> => {
     for (const tier of TIERS) {
       for (const place of places.filter(({ step }) => step === tier.step).sort((a, b) => b.start - a.start)) {

@@ -1,8 +1,8 @@
 /**
- * The resource history of one manager. It runs on every manager, not only on the leader.
+ * The history of resource usage that one manager keeps on its disk. It runs on every manager, not only on the leader.
  *
- * Owns: the archive, and the exchange with the other managers. Watches: the minutes that the leader finishes.
- * Writes: only to its own database. Never: needs a majority; stops the manager; sends a minute again.
+ * Owns: the archive, and the exchange with the other managers. Watches: the minutes that the leader finishes. Writes:
+ * only to its own database. Never: needs a majority; stops the manager; sends a minute again.
  */
 import { MINUTE, type Millis } from '../../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../../lib/errors.js';
@@ -33,7 +33,7 @@ export class UsageHistory implements UsageCalls {
   /** The latest minute that has arrived since the start. */
   #latest: Millis = -Infinity;
 
-  /** Create it before the manager's keys can change. */
+  /** Must be created before the manager's keys can change. */
   constructor(options: UsageHistoryOptions) {
     this.#options = options;
     this.#archive = new Archive(options.openDb, () => void this.catchUp());
@@ -58,7 +58,7 @@ export class UsageHistory implements UsageCalls {
     }
   }
 
-  /** The method of the control API. */
+  /** Implements `getUsage` of the control API. */
   readonly getUsage: ClusterApi['getUsage'] = async (request, { caller, signal }) => {
     const { view, clock } = this.#options;
     const refusal = whyRefused(view, caller, 'managers');

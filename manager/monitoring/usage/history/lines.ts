@@ -1,9 +1,9 @@
-/** From the sums of a series' points to the lines of an answer. Pure. */
+/** Turns the aggregated points of a series into the chart lines of a usage response. Pure. */
 import type { RequestMeasure, ResourceMeasure, UsageLine } from '../../../../model/usage/history.js';
 import { columnsOf, type Buckets } from './point.js';
 import { REQUEST_MEANS, REQUEST_PEAKS, TIME_UNIT } from './request-point.js';
 
-/** Both return undefined for a measure without any value. */
+/** Like `buildRequestLine`, returns undefined for a measure without any value. */
 export const resourceLine = (buckets: Buckets, measure: ResourceMeasure): UsageLine | undefined =>
   plainLine(buckets, measure, columnsOf(measure));
 

@@ -1,4 +1,7 @@
-/** Gives a minute's sums the names and limits that their nodes and services have now. Pure. */
+/**
+ * Turns a minute's usage sums into a block of the history, with the names and limits that the nodes and services have
+ * now. Pure.
+ */
 import { MINUTE } from '../../../../lib/clock.js';
 import { groupBy } from '../../../../lib/group-by.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
@@ -41,7 +44,7 @@ export function blockOf({ at, nodes, services, requests }: Minute, view: StoreVi
   return block;
 }
 
-/** The sum over the tasks that run. Between two crashes none does, and the limit is that of one task. */
+/** Sums the limits of the tasks that run. If none runs, as between two crashes, returns the limit of one task. */
 function limitsOf(service: Service, view: StoreView): Values {
   const running = [...view.tasks.byService(service.id)].filter(({ status }) => status.state === 'running');
   const specs = running.length > 0 ? running.map(({ spec }) => spec) : [service.spec.task_template];

@@ -1,4 +1,4 @@
-/** Both ends of the calls in which managers copy the resource history. */
+/** Client and server of the calls with which managers copy the resource history. */
 import type { Peer } from '../../../../lib/history/catch-up.js';
 import type { UsageCopiesHandlers } from '../../../../proto/gen/swarm/v1/UsageCopies.js';
 import { UsageCopies } from '../../../../proto/load.js';
@@ -9,7 +9,7 @@ import { peerAddrs } from '../../../cluster/members/addresses.js';
 import type { StoreView } from '../../../store/types.js';
 import type { UsageCalls } from './copies.js';
 
-/** A block has megabytes, and the way to another manager may be slow. */
+/** A block has megabytes, and the link to another manager may be slow. */
 const BLOCK_TIMEOUT_MS = 60_000;
 
 export function usagePeers(view: StoreView, dialer: Dialer): Peer<UsageCalls>[] {

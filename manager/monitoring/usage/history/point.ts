@@ -1,14 +1,14 @@
 /**
- * What one node or service has used in one step of time, in 36 bytes. Pure.
+ * A point is the resource usage of one node or service in one step of time, in 36 bytes. Pure.
  *
- * A point is a row of 16-bit numbers, little-endian: the minutes that were measured, each measure's mean, each one's
- * peak, and the limits. A row of zeros is a hole.
+ * It is a row of 16-bit numbers, little-endian: the minutes that were measured, each measure's mean, each measure's
+ * peak, and the limits. A zero is a missing value.
  */
 import { RESOURCE_MEASURES, type ResourceMeasure } from '../../../../model/usage/history.js';
 
 const LIMITED: readonly ResourceMeasure[] = ['cpu', 'memory', 'disk'];
 
-/** The columns. */
+/** The layout of a point's columns. */
 export const MINUTES = 0;
 export const MEANS = 1;
 export const PEAKS = MEANS + RESOURCE_MEASURES.length;
@@ -35,13 +35,16 @@ export function pointOfMinute(mean: Values, peak: Values, limit: Values): Uint16
 
 const HOLE = 0;
 const ZERO = 1;
-/** A code is a float with 6 bits of exponent and 10 of fraction: from 2^-16 to 2^48, exact to 1 part in 2,048. */
+/**
+ * A value is encoded as a float with 6 bits of exponent and 10 of fraction: from 2^-16 to 2^48, exact to 1 part in
+ * 2,048.
+ */
 const DROPPED_BITS = 13;
 const LOWEST = (127 - 16) << 10;
 const float = new Float32Array(1);
 const bits = new Uint32Array(float.buffer);
 
-/** NaN is a hole. */
+/** NaN is encoded as a missing value. */
 export function pack(value: number): number {
   if (Number.isNaN(value)) return HOLE;
   float[0] = Math.max(value, 0);
@@ -55,11 +58,13 @@ export function unpack(code: number): number {
   return float[0] ?? NaN;
 }
 
-/** Combines points that follow each other into fewer: means by their minutes, peaks and limits by the highest. */
+/**
+ * Aggregates consecutive points into fewer buckets: means weighted by their minutes, peaks and limits by their maximum.
+ */
 export class Buckets {
-  /** In the columns of points. Those of means have sums. */
+  /** Laid out like points. The columns of means hold weighted sums. */
   readonly #values: Float64Array;
-  /** The minutes behind each value. 0: a hole. */
+  /** The minutes behind each value. 0: the value is missing. */
   readonly #minutes: Uint32Array;
 
   constructor(count: number) {
@@ -85,7 +90,7 @@ export class Buckets {
     return this.#minutes[bucket * WIDTH + column] ?? 0;
   }
 
-  /** NaN: a hole. */
+  /** Returns NaN for a missing value. */
   value(bucket: number, column: number): number {
     const minutes = this.minutes(bucket, column);
     return minutes === 0 ? NaN : (this.#values[bucket * WIDTH + column] ?? NaN) / (column < PEAKS ? minutes : 1);
@@ -106,8 +111,8 @@ export class Buckets {
 
 /**
  * Adds up the points of several services, step by step. A service that ran for a part of a step counts with that part
- * of its mean. The sum has a limit only if each service that ran has one. In the column `highest`, it has the
- * highest value instead.
+ * of its mean. The sum has a limit only if each service that ran has one. The column `maxColumn` gets the maximum
+ * instead of the sum.
  */
 export function sumOfPoints(all: readonly Uint16Array[], steps: number, highest?: number): Uint16Array {
   const sum = new Uint16Array(steps * WIDTH);

@@ -1,4 +1,7 @@
-/** What a request asks for: which series, and in which steps. Pure. */
+/**
+ * Parses a request for resource usage, and finds the series and the time steps that it asks for. A stored series has a
+ * key such as "service/web". Pure.
+ */
 import { DAY, MINUTE, parseTime, type Millis } from '../../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../../lib/errors.js';
 import { groupBy } from '../../../../lib/group-by.js';
@@ -60,7 +63,7 @@ export interface Steps {
   count: number;
 }
 
-/** They divide a day, so a chart keeps its points while it moves with the time. Longer steps are whole days. */
+/** These step lengths divide a day, so a chart keeps its points as its window moves. Longer steps are whole days. */
 const ROUND_MINUTES = [1, 2, 3, 4, 5, 6, 10, 12, 15, 20, 30, 60, 90, 120, 180, 240, 360, 480, 720];
 
 /** Returns the shortest round steps, in multiples of `unit`, of which at most `points` cover the time. */
@@ -76,7 +79,7 @@ export function stepsOf({ since, until, points }: Pick<Query, 'since' | 'until' 
   return round.find(({ step, count }) => step % unit === 0 && count <= points) ?? inDays;
 }
 
-/** A series of an answer: the sum of these keys. */
+/** A series of the response: the sum of the stored series with these keys. */
 export interface Selected {
   kind: string;
   name: string;
@@ -84,7 +87,7 @@ export interface Selected {
   keys: string[];
 }
 
-/** Returns the keys of a series' requests that the history has. */
+/** Returns the keys of the stored request series that belong to a selected series. */
 export const requestKeysOf = ({ kind, keys }: Selected, stored: ReadonlyMap<string, string>): string[] =>
   kind === 'node' ? [] : keys.map((key) => keyOf('requests', subjectOf(key).name)).filter((key) => stored.has(key));
 

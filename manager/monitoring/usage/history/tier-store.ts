@@ -1,8 +1,9 @@
 /**
- * The stored blocks of one tier.
+ * Stores the blocks of one tier (resolution) of the usage history. A block holds the points of all series in a time
+ * range.
  *
- * A block is a summary, a list of its names, and pages with the chunks of 32 names each. So a reader of one service
- * opens one page of it, and no name is in a key, which is not sealed.
+ * It is stored as a summary, a list of its series' names, and pages with the points of 32 series each. So a reader of
+ * one service decrypts one page of the block, and no name is in a database key, which is not encrypted.
  */
 import { MINUTE, type Millis } from '../../../../lib/clock.js';
 import type { HistoryDb, Write } from '../../../../lib/history/sealed-db.js';
@@ -31,7 +32,7 @@ export class TierStore {
   readonly tier: Tier;
   readonly #db: HistoryDb;
   readonly #blocks: Segments<StoredUsageBlock>;
-  /** Earlier blocks found no room. */
+  /** Blocks before this time were deleted for lack of space. */
   #floor: Millis = 0;
 
   private constructor(db: HistoryDb, tier: Tier, blocks: Segments<StoredUsageBlock>) {
@@ -53,7 +54,7 @@ export class TierStore {
     return new TierStore(db, tier, blocks);
   }
 
-  /** Oldest first. */
+  /** The time ranges of the blocks, oldest first. */
   get places(): UsagePlace[] {
     return this.#blocks.heads.flatMap(({ place }) => place ?? []);
   }
@@ -63,7 +64,7 @@ export class TierStore {
   placeAt(start: Millis): UsagePlace | undefined {
     return this.#blocks.heads.find(({ place }) => place?.start === start)?.place ?? undefined;
   }
-  /** Whether a block would be kept. */
+  /** Whether a block with this start would be kept. */
   hasRoomFor(start: Millis): boolean {
     return start >= this.#floor && this.places.filter((place) => place.start > start).length < this.tier.blocks;
   }
@@ -91,7 +92,7 @@ export class TierStore {
     return block;
   }
 
-  /** Merges a block of this tier's step into the stored one around it, and returns the result. */
+  /** Merges a block of this tier's step into the stored block that contains it, and returns the result. */
   async merge(part: Block): Promise<Block> {
     const block = await (await this.read(Block.around(part.start, this.tier).start)).merge(part);
     const { place, keys, stacks, points } = block.toMessage();

@@ -1,4 +1,6 @@
-/** Reads the answers of an ACME authority. Nothing in them is trusted to have the right form. */
+/**
+ * Parses the responses of an ACME certificate authority (RFC 8555). Nothing in them is trusted to have the right form.
+ */
 import * as v from 'valibot';
 import { parseTime, type Millis } from '../../../../lib/clock.js';
 import { cut } from '../../../../lib/cut.js';
@@ -66,7 +68,7 @@ export function locationOf({ headers }: Reply): string {
 const notAcme = (): AuthorityFailure =>
   new AuthorityFailure('postponed', 'the response of the authority is not valid ACME: check --acme-directory');
 
-/** Returns the end of its URN, such as "badNonce". */
+/** Returns the end of the problem's URN, such as "badNonce". */
 export const problemTypeOf = ({ text }: Reply): string => parse(Problem, text)?.type.split(':').at(-1) ?? '';
 
 /** Returns one line of limited length. */

@@ -33,7 +33,7 @@ export class AcmeClient implements Authority {
         return account.account_url;
       } catch (error) {
         if (!(error instanceof AuthorityFailure) || error.kind !== 'refused') throw error;
-        // Not every authority lets accounts change. It still finds this one by its key.
+        // Not every authority lets accounts change. It still finds this account by its key.
         return this.register({ ...account, account_url: '' });
       }
     }

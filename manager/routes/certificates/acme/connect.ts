@@ -1,7 +1,7 @@
 import type { Clock } from '../../../../lib/clock.js';
 import type { Connect } from '../authority.js';
 
-/** Loads the client when the first route needs it. */
+/** Loads the ACME client when the first route needs it. */
 export const connectByAcme =
   (clock: Clock): Connect =>
   async (settings, signal) => {

@@ -26,11 +26,11 @@ function jws(header: object, content: object | undefined, signatureOf: (data: Bu
   return { protected: head, payload, signature: signatureOf(Buffer.from(`${head}.${payload}`)).toString('base64url') };
 }
 
-/** A request without content only reads. */
+/** A request without content is a POST-as-GET, which only reads. */
 export const signedByAccount = (key: string, header: object, content: object | undefined): Jws =>
   jws({ alg: 'ES256', ...header }, content, (data) => sign('sha256', data, { key, dsaEncoding: 'ieee-p1363' }));
 
-/** Proves that the owner of an account at the authority's company allows this key. */
+/** Proves that the owner of an account with the authority's operator has authorized this key. */
 export const externalBinding = (keyPem: string, url: string, { id, key }: { id: string; key: string }): Jws =>
   jws({ alg: 'HS256', kid: id, url }, publicJwk(keyPem), (data) =>
     createHmac('sha256', Buffer.from(key, 'base64url')).update(data).digest(),

@@ -1,4 +1,6 @@
-/** The requests to one ACME authority: its directory, nonces and signatures. They are sent one at a time. */
+/**
+ * Sends the requests to one ACME authority, one at a time. Caches its directory, tracks nonces, and signs the requests.
+ */
 import { HOUR, type Clock, type Millis } from '../../../../lib/clock.js';
 import { messageOf } from '../../../../lib/errors.js';
 import { limits } from '../../../../lib/limits.js';
@@ -9,7 +11,7 @@ import { AuthorityFailure, type Account } from '../authority.js';
 import { contentOf, Directory, failureOf, problemTypeOf } from './answers.js';
 import { publicJwk, signedByAccount } from './jws.js';
 
-/** An authority may refuse any nonce. Its refusal has the next one. */
+/** An authority may reject any nonce. Its error response carries the next one. */
 const NONCE_TRIES = 10;
 const DIRECTORY_MS: Millis = HOUR;
 
@@ -65,7 +67,7 @@ export class Session {
     }
   }
 
-  /** When the authority turns out to be unavailable, the requests that wait behind that one fail with it. */
+  /** If one request finds the authority unavailable, the requests queued behind it fail with the same error. */
   #exclusively(request: () => Promise<Reply>): Promise<Reply> {
     const known = this.#lastOutage;
     return this.#mutex.run(async () => {

@@ -1,6 +1,7 @@
 /**
- * Asks the name servers that an authority will ask. The host's own resolver may have an inner zone of the same name, or
- * remember that a record was missing. So it only leads to the top-level domain, and delegations lead on from there.
+ * Queries a name's authoritative name servers, as an ACME authority will. The host's own resolver may have an internal
+ * zone of the same name, or have cached that a record was missing. So it is only used to find the top-level domain, and
+ * delegations are followed from there.
  */
 import { Resolver } from 'node:dns/promises';
 import { connect, isIP } from 'node:net';
@@ -19,19 +20,19 @@ export interface Told {
 }
 
 export interface NameServers {
-  /** Returns one for each server of the name's zone that answers. */
+  /** Returns an answer for each server of the name's zone that responds. */
   ask(name: string, signal: AbortSignal): Promise<Told[]>;
-  /** Asks the host's resolver, for when none does. */
+  /** Asks the host's resolver for the name's CNAME. It is the fallback if no authoritative server responds. */
   guessAlias(name: string): Promise<string | undefined>;
 }
 
 const SERVERS_MAX = 8;
-/** So many are asked first. One of them is enough for a delegation. */
+/** This many servers are queried first. One response is enough to follow a delegation. */
 const FIRST = 2;
 
 interface Server {
   name: string;
-  /** From the delegation. */
+  /** The glue address from the delegation. */
   address?: string | undefined;
 }
 interface Reply {
@@ -89,7 +90,7 @@ export class PublicNameServers implements NameServers {
     return orNone(this.#query(address, name, signal).then((packet) => [{ server: server.name, packet }]));
   }
 
-  /** By TCP, since no answer is too long for that. */
+  /** Uses TCP, so that no response is truncated. */
   async #query(host: string, name: string, signal: AbortSignal): Promise<Packet> {
     const socket = connect({ host, port: this.#port, signal });
     const cancel = this.#clock.after(limits.name_check_ms, () => socket.destroy(new Error('no answer in time')));
@@ -108,7 +109,7 @@ export class PublicNameServers implements NameServers {
   }
 }
 
-/** A server that fails is one that does not answer, and the others count. */
+/** Treats a failure as no response, so that the other servers still count. */
 async function orNone<T>(found: Promise<T[]>): Promise<T[]> {
   const [result] = await Promise.allSettled([found]);
   return result.status === 'fulfilled' ? result.value : [];
@@ -119,7 +120,7 @@ const isAuthoritative = ({ packet }: Reply): boolean => ((packet.flags ?? 0) & d
 const at = (name: string, records: readonly Answer[] = []): Answer[] =>
   records.filter((one) => plain(one.name) === name);
 
-/** Only one that leads further down counts, so following them ends. */
+/** Only a delegation to a zone further down counts, so following delegations terminates. */
 function delegationOf(reply: Reply, name: string, from: string): { zone: string; servers: Server[] }[] {
   const { authorities = [], additionals } = reply.packet;
   const zone = plain(authorities.find(({ type }) => type === 'NS')?.name ?? '');

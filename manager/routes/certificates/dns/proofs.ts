@@ -1,4 +1,7 @@
-/** The TXT records that answer DNS-01 challenges: where they belong, and whether the world can see them. */
+/**
+ * The TXT records (`DnsProof`) that answer ACME's DNS-01 challenges: where they belong, and whether the zone's name
+ * servers have them.
+ */
 import { createHash } from 'node:crypto';
 import { mayUseZone, zoneOf } from '../../../../model/dns/names.js';
 import { isWildcard } from '../../../../model/route/hosts.js';
@@ -11,7 +14,7 @@ import type { NameServers } from './name-servers.js';
 
 const ALIASES_MAX = 8;
 
-/** `digest` changes with the credential. */
+/** The name for the TXT record, or why there is none. `digest` changes with the zone's credential. */
 export type Place = { name: string; digest: string } | { obstacle: string };
 
 export interface ProofOptions {
@@ -31,13 +34,16 @@ export class Proofs {
     this.#options = options;
   }
 
-  /** Finds the name at which the swarm can answer a challenge for a host. Without a zone, it asks nobody. */
+  /**
+   * Finds the name at which the swarm can answer a challenge for a host. If the swarm has no DNS zone, no query is
+   * made.
+   */
   async placeFor({ host, issued }: SiteCertificate, signal: AbortSignal): Promise<Place> {
     const { dnsZones, services } = this.#options.store.view;
     const base = isWildcard(host) ? host.slice(2) : host;
     const own = `_acme-challenge.${base}`;
     const last = dnsZones.size === 0 ? own : await this.#endOfAliases(own, signal);
-    // A CNAME for a wildcard answers for our name too, but only until that has a record.
+    // A wildcard CNAME also answers for the challenge's name, but only until that name has a record.
     const name = zoneOf(last, dnsZones.values()) ? last : own;
     const zone = zoneOf(name, dnsZones.values());
     if (!zone && last !== own)
@@ -52,7 +58,7 @@ export class Proofs {
     return { name, digest: digestOf([name, provider, server, secret, ca_certificate]) };
   }
 
-  /** Both return why the provider has not done it. */
+  /** Like `remove`, returns the provider's failure, or undefined on success. */
   add({ name, value }: DnsProof, signal: AbortSignal): Promise<DnsFailure | undefined> {
     return this.#change(name, { add: [txt(name, value)], remove: [] }, signal);
   }

@@ -8,7 +8,7 @@ import { askJson, fieldOf, kindOfStatus, listOf, quoted, tooLarge, type JsonRepl
 
 const API = 'https://api.cloudflare.com/client/v4';
 const PER_PAGE = 1_000;
-/** Up to so many names are looked up one by one. */
+/** Up to this many names are looked up one by one. For more, the whole zone is read. */
 const FEW_NAMES = 2;
 const NO_ZONE =
   'Cloudflare shows this token no zone of this name. Name a whole domain of the account: a subdomain can be a zone only on the Enterprise plan';
@@ -37,7 +37,9 @@ class Cloudflare implements DnsProvider {
     return (await this.#read({}, signal)).map(({ id: _, ...record }) => record);
   }
 
-  /** Records are removed by id, and a second one with the same value is refused. So it reads them first. */
+  /**
+   * Reads the records first, since Cloudflare removes records by id, and rejects a second record with the same value.
+   */
   async change({ remove, add }: RecordChange, signal: AbortSignal): Promise<void> {
     const names = [...new Set([...remove, ...add].map(({ name }) => name))];
     const filters = names.length > FEW_NAMES ? [{}] : names.map((name) => ({ 'name.exact': name }));
@@ -47,7 +49,8 @@ class Cloudflare implements DnsProvider {
     const [gone, added] = [new Set(remove.map(recordKey)), new Set(add.map(recordKey))];
     const batch = {
       deletes: [...gone].flatMap((key) => (added.has(key) ? [] : (byKey.get(key) ?? []))).map(({ id }) => ({ id })),
-      // A batch does not reach the name servers as one. A record that is removed and added might be missing there.
+      // A batch does not reach the name servers atomically. A record that is removed and added again might be missing
+      // there for a moment, so it is patched instead.
       patches: add.flatMap((record) => {
         const old = byKey.get(recordKey(record));
         return old && gone.has(recordKey(record)) ? [{ id: old.id, ...written(record) }] : [];

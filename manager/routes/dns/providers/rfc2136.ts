@@ -1,4 +1,7 @@
-/** A name server that takes dynamic updates (RFC 2136) and transfers its zone (RFC 5936), both over TCP with TSIG. */
+/**
+ * The DNS provider for a name server that accepts dynamic updates (RFC 2136) and transfers its zone (RFC 5936), both
+ * over TCP with TSIG.
+ */
 import { connect as dial } from 'node:net';
 import type { Clock } from '../../../../lib/clock.js';
 import { formatAddress, parseAddress } from '../../../../lib/ip.js';
@@ -41,7 +44,7 @@ export function connect(zone: Zone, clock: Clock): DnsProvider {
           return true;
         });
       } catch (error) {
-        // Knot says of a key that may not change one name that it does not know the key.
+        // If a key may not change one name, Knot responds that it does not know the key.
         throw error instanceof DnsFailure && error.kind === 'denied' ? new DnsFailure('refused', error.message) : error;
       }
     },
@@ -53,7 +56,10 @@ const refusal = (rcode: number, kind: DnsFailure['kind'], what: string): DnsFail
     ? new DnsFailure('unavailable', 'the name server has failed (SERVFAIL). Its log says why')
     : new DnsFailure(kind, `the name server ${what} (${RCODES[rcode] ?? rcode})`);
 
-/** Sends a request, and gives `isLast` the messages of the answer. Nothing of them is true until this resolves. */
+/**
+ * Sends a request, and passes each message of the response to `isLast`. The messages are not authenticated until the
+ * promise resolves.
+ */
 function converse(zone: Zone, clock: Clock, request: Buffer, stop: AbortSignal, isLast: (one: Message) => boolean) {
   const url = new URL(`dns://${zone.access.server}`);
   return attempt(clock, url, stop, async (connection) => {

@@ -1,4 +1,7 @@
-/** A program of the user that speaks to any other provider. docs/guides/dns.md has the two requests. */
+/**
+ * The DNS provider that calls a user's webhook, which can adapt any other provider. docs/guides/dns.md describes the
+ * two requests.
+ */
 import type { Clock } from '../../../../lib/clock.js';
 import { limits } from '../../../../lib/limits.js';
 import { isInZone } from '../../../../model/dns/names.js';
@@ -16,13 +19,13 @@ export function connect(zone: Zone, clock: Clock): DnsProvider {
   };
   return {
     async list(signal) {
-      // An empty zone must be said: the leader would take every name in it for free.
+      // An empty zone must be an explicit empty list, since the leader treats every name in it as free.
       const records = listOf(fieldOf(await ask({ action: 'list' }, signal), 'records'));
       if (!records)
         throw new DnsFailure('unavailable', 'the response of the webhook is not JSON with a list "records"');
       if (records.length > limits.dns_zone_records_max) throw tooLarge();
       const listed = records.flatMap((record) => normalRecord(recordOf(record)));
-      // With names such as "www", every name would look free.
+      // With relative names such as "www", every name would look free.
       if (listed.every(({ name }) => isInZone(name, zone.name))) return listed;
       throw new DnsFailure('unavailable', `the webhook must list whole names, which end with ${zone.name}`);
     },

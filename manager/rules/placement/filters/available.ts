@@ -21,7 +21,7 @@ const demandOf = (...accepted: Availability[]): Demand => ({
 const ACTIVE = demandOf('active');
 const ACTIVE_OR_DRAINED = demandOf('active', 'drain');
 
-/** The node responds, and takes new tasks. A drained one takes back a task whose move has failed. */
+/** Requires a node that responds and accepts new tasks. A drained node may take back a task whose move has failed. */
 export const available: Filter = ({ move_failure, running_since }) =>
   move_failure !== '' && running_since === '' ? ACTIVE_OR_DRAINED : ACTIVE;
 
@@ -33,5 +33,8 @@ const stays: Demand = {
   explain: (count) => `${nodes(count)} about to reboot`,
 };
 
-/** A task does not move to a node that is about to reboot. Other tasks may need that node, as for their data. */
+/**
+ * A task does not move to a node that is about to reboot. Tasks that are not moving may still need that node, for
+ * example for their data.
+ */
 export const staying: Filter = ({ replaces }) => (replaces === '' ? undefined : stays);

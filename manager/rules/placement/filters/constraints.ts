@@ -11,12 +11,12 @@ import { nodes, type Filter } from './filter.js';
 
 const explain = (count: number): string => `scheduling constraints not satisfied on ${nodes(count)}`;
 
-/** The node meets every placement constraint. */
+/** Requires a node that meets every placement constraint. */
 export const constraints: Filter = (task) => {
   const texts = task.spec.placement?.constraints ?? [];
   if (texts.length === 0) return undefined;
   const parsed = parseAll(texts);
-  // The API refuses such a constraint. If a stored one is invalid anyway, no node meets it.
+  // The API rejects invalid constraints. If a stored constraint is invalid anyway, no node meets it.
   if (parsed instanceof SwarmError) {
     return { key: texts.join('\n'), isOfNode: true, fits: () => false, refusals: () => [parsed.message], explain };
   }

@@ -6,12 +6,12 @@ import type { Task } from '../../../../proto/types.js';
 import { nodeLevel } from '../../objects/levels.js';
 import { nodes, type Filter } from './filter.js';
 
-/** No field marks this feature: the check has no port, and only a route names one. */
+/** No single field marks this feature: a readiness check that has no port, and takes it from a route. */
 const READY_BY_ROUTE = { name: 'x-ready without a port', level: ROUTES_LEVEL };
 const checksRoutedPort = ({ spec: { ready }, ports, route_ports }: Task): boolean =>
   route_ports.length > 0 && ready !== null && ready.path !== '' && ready.port === 0 && tcpTargets(ports).length === 0;
 
-/** The node's version knows every feature of the task. An older agent would run the task without them. */
+/** Requires a node whose version supports every feature of the task. An older agent would run the task without them. */
 export const featureLevel =
   (features: Features): Filter =>
   (task) => {

@@ -3,21 +3,21 @@ import type { Task } from '../../../../proto/types.js';
 import type { StoreView } from '../../../store/types.js';
 import type { NodeInfo } from '../node-info.js';
 
-/** A filter's demand on nodes, for one kind of task. */
+/** A condition that a node must meet to run one kind of task. Placement filters create these requirements. */
 export interface Demand {
-  /** Demands of the same filter with the same key are equal. */
+  /** Requirements of the same filter with the same key are equal. */
   readonly key: string;
   /** Whether the result depends on the node alone, not on its tasks. */
   readonly isOfNode: boolean;
-  /** Whether the node meets the demand. It runs for many nodes, so it must be fast. */
+  /** Whether the node meets the requirement. This runs for many nodes, so it must be fast. */
   fits(node: NodeInfo): boolean;
-  /** Returns all reasons against a node that does not fit, with figures. */
+  /** Returns all reasons why the node does not fit, with numbers where they apply. */
   refusals(node: NodeInfo): string[];
   /** Returns why `count` nodes do not fit, in Docker's wording if there is one. */
   explain(count: number): string;
 }
 
-/** Returns the filter's demand for such a task. Undefined: none. */
+/** Returns the filter's requirement for the task, or undefined if the filter does not apply to it. */
 export type Filter = (task: Task, networks: Networks) => Demand | undefined;
 
 /** The stored networks. */

@@ -1,7 +1,10 @@
 import { refusalText, type PathTerms } from '../../volumes/host-path-terms.js';
 import { nodes, type Demand } from './filter.js';
 
-/** The node has the sources of the task's bind mounts, and the data in them. manager/data/host-paths finds that out. */
+/**
+ * Requires a node that has the sources of the task's bind mounts, and the data in them. manager/data/host-paths
+ * collects that information from the nodes.
+ */
 export const hostPaths = (paths: PathTerms): Demand => ({
   key: paths.key,
   isOfNode: true,

@@ -4,7 +4,10 @@ import { nodes, type Filter } from './filter.js';
 
 const recordOf = (node: Node, image: string) => node.images.find(({ name }) => name === image);
 
-/** The node can run the image, if it may not pull it. manager/services/images finds that out. */
+/**
+ * If the task's image must not be pulled, requires a node that can run the image anyway. manager/services/images
+ * collects that information from the nodes.
+ */
 export const images: Filter = (task) => {
   const { image, never_pull } = task.spec.container_spec;
   if (!never_pull) return undefined;
@@ -22,8 +25,8 @@ export const hasImage = (node: Node, { spec: { container_spec } }: Task): boolea
   container_spec.never_pull && recordOf(node, container_spec.image)?.presence === 'present';
 
 /**
- * Whether the nodes are about to be asked for the task's image for the first time. A refusal during that moment would
- * make an update go on as if there were no room for the task.
+ * Whether no node has been asked for the task's image yet. Marking the task as unschedulable during that short time
+ * would make an update continue as if there were no room for the task.
  */
 export function isImageUnchecked({ spec }: Task, all: ReadonlyMap<string, NodeInfo>): boolean {
   const { image, never_pull } = spec.container_spec;
@@ -32,7 +35,7 @@ export function isImageUnchecked({ spec }: Task, all: ReadonlyMap<string, NodeIn
   return ready.length > 0 && ready.every(({ node }) => !recordOf(node, image));
 }
 
-/** Returns the node as if it could run those of the images that were not checked yet. */
+/** Returns the node as if it could run every named image that has not been checked yet. */
 export function assumingImages(node: Node, names: readonly string[]): Node {
   const assumed = names
     .filter((name) => !recordOf(node, name))

@@ -1,3 +1,4 @@
+/** Placement filters for tasks in overlay networks. */
 import { formatBlock, parseBlock } from '../../../../lib/ip.js';
 import { hasDefault } from '../../../../model/defaults.js';
 import { EXTENSIONS_LEVEL } from '../../../../model/features/table.js';
@@ -54,31 +55,40 @@ const knowsExtensions: Demand = {
 };
 
 /**
- * If the task is in an overlay network, the node has what such networks need. A user may have removed a program from
- * it.
+ * If the task is in an overlay network, requires a node that can run such networks. A user may have uninstalled a
+ * program that they need.
  */
 export const networking: Filter = (task) => (needsAddresses(task) ? networked : undefined);
 
-/** If the task is in an overlay network, it can use virtual addresses. Older swarms may have tasks that need none. */
+/**
+ * If the task is in an overlay network, requires the kernel module that virtual IPs need. Older swarms are exempt,
+ * since they may have tasks that use no virtual IP.
+ */
 export const requireBridgeFilter = (task: Task, cluster: Cluster | undefined): Demand | undefined =>
   cluster && hasDefault(cluster, 'networks_need_bridge_filter') && needsAddresses(task) ? filtersBridges : undefined;
 
-/** If a network of the task must be encrypted, the node can encrypt overlay traffic. It is never sent unencrypted. */
+/**
+ * If a network of the task must be encrypted, requires a node that can encrypt overlay traffic. Such traffic is never
+ * sent unencrypted.
+ */
 export const encryption: Filter = (task, networks) => {
   const used = storedNetworks(task.spec).flatMap(({ target }) => networks.get(target) ?? []);
   const mesh = isInMesh(task) ? ingressOf(networks.values()) : undefined;
   return [...used, ...(mesh ? [mesh] : [])].some(isEncrypted) ? encrypts : undefined;
 };
 
-/** The same for all networks, if the swarm requires encryption. */
+/** If the swarm requires encryption of all networks, requires a node that can encrypt overlay traffic. */
 export const requiredEncryption = (task: Task, cluster: Cluster | undefined): Demand | undefined =>
   encryptionOf(cluster) === 'required' && needsAddresses(task) ? encryptsAll : undefined;
 
-/** If the task has its address in an extension of the ingress network, the node's version can use that. */
+/**
+ * If the task's address is in an extension of the ingress network (a network that adds addresses to it), requires a
+ * node whose version supports extensions.
+ */
 export const extensions: Filter = (task, networks) =>
   task.networks.some(({ network_id }) => networks.get(network_id)?.spec.extension) ? knowsExtensions : undefined;
 
-/** No route of the node's host keeps it from creating a network of the task. */
+/** Requires a node whose host has no route that conflicts with a subnet of the task's networks. */
 export const freeSubnets: Filter = (task, networks) => {
   const subnets = task.networks.flatMap(({ network_id }) => networks.get(network_id)?.state?.ipam[0]?.subnet ?? []);
   if (subnets.length === 0) return undefined;

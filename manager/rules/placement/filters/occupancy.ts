@@ -2,7 +2,7 @@
 import { hostPorts } from '../node-info.js';
 import { nodes, type Filter } from './filter.js';
 
-/** The task's host-mode ports are free on the node. */
+/** Requires a node on which the task's host-mode ports are free. */
 export const ports: Filter = (task) => {
   const wanted = hostPorts(task);
   if (wanted.length === 0) return undefined;
@@ -18,7 +18,7 @@ export const ports: Filter = (task) => {
   };
 };
 
-/** The node has fewer tasks of the service than the maximum. */
+/** Requires a node that has fewer tasks of the service than `max_replicas`. */
 export const maxReplicas: Filter = (task) => {
   const most = task.spec.placement?.max_replicas ?? 0;
   if (most === 0) return undefined;

@@ -1,7 +1,7 @@
 import { optInsOf } from '../../../../model/service/opt-ins.js';
 import { nodes, type Filter } from './filter.js';
 
-/** The node's administrator allows the task's options beyond a plain container (swarmd --allow). */
+/** Requires a node whose administrator allows the task's privileged options (opt-ins, see `swarmd --allow`). */
 export const optIns: Filter = (task) => {
   const wanted = optInsOf(task.spec.container_spec);
   if (wanted.length === 0) return undefined;

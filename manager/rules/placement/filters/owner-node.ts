@@ -1,6 +1,9 @@
 import { nodes, type Filter } from './filter.js';
 
-/** The node has the task whose network namespace this one joins (manager/rules/tasks). */
+/**
+ * If the task joins another task's network namespace, requires the node of that owner task (see
+ * manager/rules/tasks/pods.ts).
+ */
 export const ownerNode: Filter = ({ owner_task: owner, spec }) => {
   if (!owner) return undefined;
   const lack = `no task of ${spec.network_owner} to share a network with`;

@@ -1,7 +1,10 @@
 import { formatPlatform, suitsPlatforms } from '../../../../model/image/platform.js';
 import { nodes, type Filter } from './filter.js';
 
-/** The image supports the node's platform. A part that the image leaves open matches every value. */
+/**
+ * Requires a node whose platform the image supports. A part of the platform that the image leaves unset matches every
+ * value.
+ */
 export const platforms: Filter = (task) => {
   const wanted = task.spec.placement?.platforms ?? [];
   if (wanted.length === 0) return undefined;

@@ -6,7 +6,7 @@ interface Plugin {
   name: string;
 }
 
-/** The node's engine has the volume and log drivers that the task names. */
+/** Requires a node whose engine has the volume and log drivers that the task names. */
 export const plugins: Filter = (task) => {
   const wanted = pluginsOf(task);
   if (wanted.length === 0) return undefined;

@@ -5,7 +5,7 @@ import { nodes, type Demand } from './filter.js';
 
 const formatCpus = (nanos: number): string => twoDecimals(nanos / 1e9);
 
-/** The node has what the task reserves: processors, memory and generic resources. */
+/** Requires a node that has enough free CPUs, memory and generic resources for the task's reservations. */
 export const resources = (task: Task): Demand | undefined => {
   const reservations = task.spec.resources?.reservations;
   if (!reservations) return undefined;

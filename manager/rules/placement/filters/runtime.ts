@@ -9,5 +9,5 @@ const startsContainers: Demand = {
   explain: (count) => `cannot start containers on ${nodes(count)}`,
 };
 
-/** The node's container runtime works. */
+/** Requires a node whose container runtime works. */
 export const runtime: Filter = () => startsContainers;
